@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  * before {@link #start} are not lost. Any thread may ring, start and stop.
  */
 public final class NettyStageRunner implements Doorbell {
+    /** Of a stage that has work left after each; the loop itself looks at its clock only after 64 tasks, however long they take. */
+    static final int TURNS_IN_A_ROW_MAX = 4;
+
     private final EventLoop loop;
     private final Clock clock;
     private final Consumer<Throwable> fatal;
@@ -24,6 +27,7 @@ public final class NettyStageRunner implements Doorbell {
 
     private volatile boolean running;
     private Stage stage;
+    private int turnsInARow;
     private Future<?> alarm;
     private long alarmNanos = Stage.NEVER;
 
@@ -88,12 +92,23 @@ public final class NettyStageRunner implements Doorbell {
         summons.answer();
         try {
             if (stage.doWork() > 0) {
-                ring();
+                goOn();
             } else {
+                turnsInARow = 0;
                 wakeAt(stage.wakeAtNanos());
             }
         } catch (Exception | Error e) {
             fail(e);
+        }
+    }
+
+    private void goOn() {
+        if (++turnsInARow < TURNS_IN_A_ROW_MAX) {
+            ring();
+        } else if (summons.call()) {
+            turnsInARow = 0;
+            // Unlike a task, a timer runs only after the sockets were looked at.
+            var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NettyStageRunnerTest {
     private final EventLoopGroup group = Transport.best().newGroup(1, new DefaultThreadFactory("stage", true));
@@ -110,6 +112,31 @@ class NettyStageRunnerTest {
         Await.until("five turns", () -> turns.get() == 5);
         onLoop(() -> {});
         assertThat(turns).hasValue(5);
+    }
+
+    /** As the applier has after a large snapshot; the timer is that of heartbeats. Counted in turns, which a busy machine makes no more. */
+    @ParameterizedTest
+    @CsvSource({"false, " + NettyStageRunner.TURNS_IN_A_ROW_MAX, "true, 128"})
+    void aStageWithEndlessWorkKeepsNoTimerWaiting(boolean isRungMeanwhile, int turnsMax) {
+        turnsWanted = Integer.MAX_VALUE;
+        AtomicInteger turnsBeforeTimer = new AtomicInteger();
+        runner.start(new Counting(
+                () -> {
+                    if (turns.get() == 1) {
+                        var unused = loop.schedule(() -> turnsBeforeTimer.set(turns.get()), 0, TimeUnit.MILLISECONDS);
+                    }
+                    if (isRungMeanwhile && turnsWanted > 0) {
+                        runner.ring();
+                    }
+                    long end = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(50);
+                    while (System.nanoTime() - end < 0) {
+                        Thread.onSpinWait();
+                    }
+                },
+                () -> Stage.NEVER));
+        Await.until("the timer", () -> turnsBeforeTimer.get() > 0);
+        turnsWanted = 0;
+        assertThat(turnsBeforeTimer).hasValueLessThanOrEqualTo(turnsMax);
     }
 
     @Test

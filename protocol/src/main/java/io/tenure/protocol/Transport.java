@@ -1,8 +1,10 @@
 package io.tenure.protocol;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -12,6 +14,8 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
@@ -29,6 +33,12 @@ public record Transport(
     public static final Transport NIO =
             new Transport("nio", NioIoHandler::newFactory, NioSocketChannel.class, NioServerSocketChannel.class);
 
+    /**
+     * For so long a loop runs tasks before it looks at its sockets and timers again, or for 64 of them. Netty's own default is a second: a task that
+     * always leaves another one behind would silence a leader for longer than its lease.
+     */
+    private static final long TASKS_MILLIS_MAX = 1;
+
     /** The best that works here. */
     public static Transport best() {
         return Epoll.isAvailable()
@@ -39,6 +49,17 @@ public record Transport(
 
     /** Event loops of this transport, each with a thread of its own from {@code threads}. */
     public EventLoopGroup newGroup(int loops, ThreadFactory threads) {
-        return new MultiThreadIoEventLoopGroup(loops, threads, ioHandlers.get());
+        return new MultiThreadIoEventLoopGroup(loops, threads, ioHandlers.get()) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... unused) {
+                return new SingleThreadIoEventLoop(
+                        this,
+                        executor,
+                        handlers,
+                        Integer.MAX_VALUE,
+                        RejectedExecutionHandlers.reject(),
+                        TASKS_MILLIS_MAX);
+            }
+        };
     }
 }
