@@ -40,6 +40,9 @@ final class Node {
     /** Meaningless while idle. */
     int connection;
 
+    /** Time-outs of an attempt that the handshake was given so far. */
+    int connectingAttempts;
+
     private long connectingSinceNanos;
     /** What the connection took, handshake included: some round trips. */
     private long connectedAfterNanos;
@@ -111,6 +114,7 @@ final class Node {
     void connecting(long now, int newConnection, long newGiveUpAtNanos) {
         state = State.CONNECTING;
         connectingSinceNanos = now;
+        connectingAttempts = 1;
         connection = newConnection;
         giveUpAtNanos = newGiveUpAtNanos;
     }

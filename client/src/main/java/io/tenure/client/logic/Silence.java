@@ -11,6 +11,8 @@ import java.util.List;
 final class Silence {
     /** Silence, in time-outs of an attempt, after which a connection is taken for dead. */
     static final int ATTEMPTS_MAX = 3;
+    /** The same for a handshake that is worth waiting for. */
+    private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
 
     /** So late the client never is while it runs. */
     private static final long STANDSTILL_NANOS_MIN = 200_000_000;
@@ -84,16 +86,34 @@ final class Silence {
                 doubted(now, node);
             }
             if (node.giveUpAtNanos <= now) {
-                int attempts = node.state == Node.State.CONNECTING ? 1 : ATTEMPTS_MAX;
-                search.timedOut(now, node, true);
-                String reason = "no answer in " + Outcomes.millis(attempts * attemptTimeoutNanos);
-                if (node.isAskedItself()) {
-                    delivery.renew(now, node, node.name() + ": " + reason);
-                } else {
-                    delivery.hangUp(now, node, reason);
-                }
+                overdue(now, node);
             }
         }
+    }
+
+    /** A handshake, or any answer, has not come in its time. */
+    private void overdue(long now, Node node) {
+        search.timedOut(now, node, true);
+        boolean isConnecting = node.state == Node.State.CONNECTING;
+        if (isConnecting && node.connectingAttempts < HANDSHAKE_ATTEMPTS_MAX && isWorthWaitingFor(node)) {
+            node.lastError =
+                    node.name() + ": no answer in " + Outcomes.millis(node.connectingAttempts * attemptTimeoutNanos);
+            node.connectingAttempts++;
+            node.giveUpAtNanos = now + attemptTimeoutNanos;
+            return;
+        }
+        int attempts = isConnecting ? node.connectingAttempts : ATTEMPTS_MAX;
+        String reason = "no answer in " + Outcomes.millis(attempts * attemptTimeoutNanos);
+        if (node.isAskedItself()) {
+            delivery.renew(now, node, node.name() + ": " + reason);
+        } else {
+            delivery.hangUp(now, node, reason);
+        }
+    }
+
+    /** It may be slow, not gone: then each new connection would be given up as this one. Others are asked meanwhile all the same. */
+    private static boolean isWorthWaitingFor(Node node) {
+        return node.isAskedItself() || node.failures > 0;
     }
 
     /**

@@ -167,4 +167,25 @@ class SilenceTest {
         assertThat(script.sent).isEmpty();
         assertThat(script.failed(write).failure()).isEqualTo(Failure.NOT_DONE);
     }
+
+    @Test
+    void statusWaitsForASlowHandshake() {
+        script.accepting(false);
+        script.status(0);
+        script.pass(3_500);
+        assertThat(script.closed).isEmpty();
+        script.welcome(0);
+        assertThat(script.next().request().hasStatus()).isTrue();
+    }
+
+    @Test
+    void aSecondHandshakeGetsMoreTimeThanTheFirst() {
+        script = new LogicScript(1, List.of("one:7200"));
+        script.accepting(false);
+        script.get("a");
+        script.pass(4_500);
+        assertThat(script.closed).hasSize(1);
+        script.welcome(0);
+        assertThat(script.next().request().hasGet()).isTrue();
+    }
 }
