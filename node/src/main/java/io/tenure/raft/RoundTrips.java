@@ -14,16 +14,19 @@ final class RoundTrips {
     private static final int SAMPLES_MIN = 8;
     private static final long SPACING_NANOS = 20 * Timing.NANOS_PER_MILLI;
 
+    /** Before the newest sample. Slow answers make for rare heartbeats, so by their number alone they would count for minutes. */
+    private static final long AGE_NANOS_MAX = 16_000 * Timing.NANOS_PER_MILLI;
+
     private final long[][] samples;
     private final long[] count;
     private final long[] sampledNanos;
-    private final long[] answeredNanos;
+    private final long[][] answeredNanos;
 
     RoundTrips(int voters) {
         samples = new long[voters][SAMPLES_MAX];
         count = new long[voters];
         sampledNanos = new long[voters];
-        answeredNanos = new long[voters];
+        answeredNanos = new long[voters][SAMPLES_MAX];
     }
 
     /**
@@ -35,13 +38,19 @@ final class RoundTrips {
             return;
         }
         sampledNanos[slot] = sentNanos;
-        if (count[slot] > 0 && now - answeredNanos[slot] < SPACING_NANOS) {
-            int newest = (int) ((count[slot] - 1) % SAMPLES_MAX);
+        int newest = placeOf(slot, 0);
+        if (count[slot] > 0 && now - answeredNanos[slot][newest] < SPACING_NANOS) {
             samples[slot][newest] = Math.min(samples[slot][newest], now - sentNanos);
             return;
         }
-        answeredNanos[slot] = now;
-        samples[slot][(int) (count[slot]++ % SAMPLES_MAX)] = now - sentNanos;
+        count[slot]++;
+        answeredNanos[slot][placeOf(slot, 0)] = now;
+        samples[slot][placeOf(slot, 0)] = now - sentNanos;
+    }
+
+    /** Where the sample lies after which so many have come. */
+    private int placeOf(int slot, int newer) {
+        return Math.floorMod(count[slot] - 1 - newer, SAMPLES_MAX);
     }
 
     /** The round trip that 99 of 100 don't exceed, or {@link #UNKNOWN}. */
@@ -49,7 +58,14 @@ final class RoundTrips {
         if (count[slot] < SAMPLES_MIN) {
             return UNKNOWN;
         }
-        long[] sorted = Arrays.copyOf(samples[slot], (int) Math.min(count[slot], SAMPLES_MAX));
+        long[] answered = answeredNanos[slot];
+        int recent = (int) Math.min(count[slot], SAMPLES_MAX);
+        while (recent > SAMPLES_MIN
+                && answered[placeOf(slot, 0)] - answered[placeOf(slot, recent - 1)] > AGE_NANOS_MAX) {
+            recent--;
+        }
+        long[] sorted = new long[recent];
+        Arrays.setAll(sorted, newer -> samples[slot][placeOf(slot, newer)]);
         Arrays.sort(sorted);
         return sorted[(sorted.length * 99 + 99) / 100 - 1];
     }

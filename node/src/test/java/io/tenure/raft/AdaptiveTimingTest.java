@@ -119,6 +119,19 @@ final class AdaptiveTimingTest {
         assertThat(roundTrips.p99Nanos(1)).isEqualTo(MILLI);
     }
 
+    /** At the longest lease an idle leader has two samples a second. */
+    @Test
+    void slowAnswersAreForgottenInSecondsNotMinutes() {
+        RoundTrips roundTrips = new RoundTrips(3);
+        for (long sent = 0; sent < 25_000 * MILLI; sent += 500 * MILLI) {
+            roundTrips.onAnswer(1, sent + (sent < 5_000 * MILLI ? 450 : 1) * MILLI, sent);
+            if (sent == 15_000 * MILLI) {
+                assertThat(roundTrips.p99Nanos(1)).isEqualTo(450 * MILLI);
+            }
+        }
+        assertThat(roundTrips.p99Nanos(1)).isEqualTo(MILLI);
+    }
+
     /** Two values beside a bound must not alternate: within a tenth below what is planned for, all stays as it is. */
     @Test
     void nearValuesChangeNothing() {
