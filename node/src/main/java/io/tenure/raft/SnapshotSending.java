@@ -32,6 +32,8 @@ final class SnapshotSending {
     private long movedNanos;
 
     private long nextNanos;
+    /** When the last piece was asked for: the time that the disk takes for it counts towards the limit. */
+    private long askedNanos;
 
     /**
      * Begins to send one.
@@ -60,6 +62,7 @@ final class SnapshotSending {
             offset = stored;
         }
         fetching = true;
+        askedNanos = now;
         int bytesMax = Math.min(batchBytesMax, CHUNK_BYTES_MAX);
         chunkBytes = bytesMax;
         return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
@@ -87,7 +90,7 @@ final class SnapshotSending {
         totalBytes = chunk.totalBytes();
         offset = Math.max(stored, chunk.offset() + chunk.bytes().length);
         movedNanos = now;
-        nextNanos = now + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax;
+        nextNanos = Math.max(now, askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax);
         return true;
     }
 

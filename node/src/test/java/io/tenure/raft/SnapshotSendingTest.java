@@ -160,6 +160,21 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).hasSize(1);
     }
 
+    @Test
+    void theTimeOfReadingAPieceIsNotWaitedOnceMore() {
+        tuning.snapshotBytesPerSecondMax = 4096 * 10;
+        TestNode leader = leaderWithout(5);
+        leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
+        keepLease(leader, 60);
+        leader.turn(new Input.SnapshotFetched(2, chunk(BIG, 1 << 20, 0, 4096)));
+        leader.snapshotTasks.clear();
+        store(leader, 4096);
+        keepLease(leader, 30);
+        assertThat(leader.snapshotTasks).isEmpty();
+        keepLease(leader, 20);
+        assertThat(leader.snapshotTasks).hasSize(1);
+    }
+
     /** The promises of a follower that only gets pieces keep the lease. */
     @Test
     void piecesAloneKeepTheLease() {
