@@ -178,7 +178,7 @@ public final class MembersFile {
         boolean wasAlone = met.isEmpty() && metadata.committed() > 0 && listed.size() > 1;
         met.add(self);
         if (wasAlone || !listed.containsAll(met)) {
-            String whom = wasAlone ? words(met) + ", as it has met no other" : words(met) + " at least";
+            String whom = wasAlone ? words(met) + " (it has met no other)" : words(met) + " at least";
             throw other(listed, settingsFile, whom, folder + '/' + MetadataFiles.NAME);
         }
     }

@@ -24,6 +24,8 @@ public final class KnownPeers {
                     + " back, if there still is one (is its disk mounted?); else "
                     + "run \"java -jar node.jar rejoin --conf FILE\" there, and start it again";
 
+    private static final String OLD_COPY = " its data folder is an old copy that was put back, so " + WAY_OUT;
+
     private final SortedMap<Integer, KnownPeer> known = new TreeMap<>();
     /** Those that knew, when they connected last, that they have forgotten. */
     private final Set<Integer> rejoining = new HashSet<>();
@@ -93,15 +95,14 @@ public final class KnownPeers {
                     + "), so " + WAY_OUT;
         }
         if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
-            return "node " + peer.id() + " has lost what it had acknowledged, or its data folder is an old copy, so "
-                    + WAY_OUT;
+            return "node " + peer.id() + " has lost what it had acknowledged, or" + OLD_COPY;
         }
         if (sameFolder && isOlder(peer, before)) {
             // For good: once it has started often enough, its count would tell nothing any more.
             remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
             return "node " + peer.id() + " came with boot count " + Long.toUnsignedString(peer.bootCount()) + " after "
                     + Long.toUnsignedString(before.bootCount())
-                    + ": its data folder is an old copy that was put back, so " + WAY_OUT;
+                    + ":" + OLD_COPY;
         }
         if (isRejoining) {
             rejoining.add(peer.id());

@@ -93,7 +93,7 @@ final class MembersFileTest {
     void takesACommitWithoutAnyPeerForThatOfALoneMember() throws IOException {
         writeMetadata(metadata().withCommitted(1));
         assertThatThrownBy(() -> file.hold(THREE, "node0.yaml"))
-                .hasMessageContaining("0 1 2 by node0.yaml, but 0, as it has met no other")
+                .hasMessageContaining("0 1 2 by node0.yaml, but 0 (it has met no other) by")
                 .hasMessageContaining("metadata.txt");
         assertThat(path()).doesNotExist();
         file.hold(List.of(0), "node0.yaml");

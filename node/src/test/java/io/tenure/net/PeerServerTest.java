@@ -115,7 +115,8 @@ class PeerServerTest {
         }
         assertRefused(
                 helloOfTwo().setBootCount(6).setBootId(4),
-                "node 2 has lost what it had acknowledged, or its data folder is an old copy, so " + WAY_OUT);
+                "node 2 has lost what it had acknowledged, or its data folder is an old copy that was put back, so "
+                        + WAY_OUT);
         try (RawConnection rejoining = new RawConnection(node.server.address())) {
             Hello hello = helloOfTwo()
                     .setIncarnation(7)
