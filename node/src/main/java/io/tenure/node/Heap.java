@@ -13,7 +13,7 @@ final class Heap {
     /** Code, queues, buffers, what a snapshot is written from: what a node takes though it holds nothing, and twice that. */
     private static final long REST_BYTES = 16 << 20;
 
-    /** Of the heap, for what is known of sessions; a snapshot lists it again, in lists that take twice as much. */
+    /** Of the heap, for what is known of sessions; a snapshot that is written may keep as much, and so may one that is received. */
     private static final int SESSIONS_SHARE = 32;
 
     /** However much the others may take, as they seldom do. */

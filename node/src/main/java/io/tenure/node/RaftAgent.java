@@ -231,6 +231,7 @@ final class RaftAgent implements Stage {
         }
         sessions.reset(received.header());
         received.sessions().forEach(sessions::restore);
+        rings.received().compareAndSet(received, null);
         notedIndex = installed.index();
         snapshots.onInstalled(installed);
     }

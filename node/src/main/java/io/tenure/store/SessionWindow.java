@@ -1,7 +1,6 @@
 package io.tenure.store;
 
 import io.tenure.handoff.SessionRecord;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,6 +18,9 @@ final class SessionWindow {
     private final long unknownUpTo;
 
     private long[] indexBySlot;
+    /** Whether a snapshot has that array: it is copied before it changes, so that ordering one copies nothing. */
+    private boolean isShared;
+
     private long highest;
     private long lastIndex;
 
@@ -64,13 +66,14 @@ final class SessionWindow {
      */
     SessionRecord record(long id, long index) {
         long judged = Math.min(window, highest - unknownUpTo);
-        List<Long> indexes = new ArrayList<>((int) judged);
-        for (long below = 0; below < judged; below++) {
-            long at = below < indexBySlot.length ? indexBySlot[slot(highest - below)] : 0;
-            indexes.add(at <= index ? at : 0);
-        }
-        return new SessionRecord(
-                id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), List.copyOf(indexes));
+        long[] shared = indexBySlot;
+        long top = highest;
+        isShared = true;
+        List<Long> indexes = SessionRecord.indexesOf((int) judged, below -> {
+            long at = below < shared.length ? shared[(int) ((top - below) % shared.length)] : 0;
+            return at <= index ? at : 0;
+        });
+        return new SessionRecord(id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes);
     }
 
     /** Log index of the request, 0 if it is not in the window or was never appended. */
@@ -105,6 +108,7 @@ final class SessionWindow {
     }
 
     void put(long number, long index) {
+        unshare();
         lastIndex = Math.max(lastIndex, index);
         if (number > highest) {
             advance(number);
@@ -124,7 +128,15 @@ final class SessionWindow {
     void remove(long number, long index, long logEnd) {
         lastIndex = Math.min(lastIndex, logEnd);
         if (indexOf(number) == index) {
+            unshare();
             indexBySlot[slot(number)] = 0;
+        }
+    }
+
+    private void unshare() {
+        if (isShared) {
+            indexBySlot = indexBySlot.clone();
+            isShared = false;
         }
     }
 

@@ -341,4 +341,16 @@ class SessionTableTest {
         Entry entry = LineEncoder.set("k", "v", session, number, 0);
         table.onAppend(index, entry);
     }
+
+    /** They share the table's arrays, and another thread writes them down much later. */
+    @Test
+    void recordsStayAsTheyWereWhenASnapshotWasOrdered() {
+        append(table, 1, SESSION, 1);
+        append(table, 2, SESSION, 2);
+        List<Long> indexes = table.recordsUpTo(2).get(0).indexes();
+        for (int number = 3; number < 3 * WINDOW; number++) {
+            append(table, number, SESSION, number);
+        }
+        assertThat(indexes).containsExactly(2L, 1L);
+    }
 }
