@@ -110,7 +110,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile open(String path) throws IOException {
-        return opened(FileNames.path(path), channel(FileNames.path(path)));
+        Path file = FileNames.path(path);
+        FileChannel channel = channel(file);
+        return opened(file, channel, channel);
     }
 
     private FileChannel channel(Path path) throws IOException {
@@ -123,11 +125,14 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile openForReading(String path) throws IOException {
-        return opened(FileNames.path(path), FileChannel.open(FileNames.path(path), StandardOpenOption.READ));
+        Path file = FileNames.path(path);
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        return opened(file, channel, () -> unnamed.closeRead(file, channel));
     }
 
-    private DiskFile opened(Path path, FileChannel channel) {
-        return new FileWithBadBlocks(new OpenFile(path, channel), SystemWords.OF_MACHINE::tellUnreadable, position -> {
+    private DiskFile opened(Path path, FileChannel channel, Closeable closing) {
+        DiskFile file = new OpenFile(path, channel, closing);
+        return new FileWithBadBlocks(file, SystemWords.OF_MACHINE::tellUnreadable, position -> {
             if (unreadable.add(path)) {
                 LOGGER.warn("the disk can't read {} at byte {}: that place counts as damaged", path, position);
             }
@@ -268,10 +273,13 @@ public final class FileDisk implements Disk {
     private final class OpenFile implements DiskFile {
         private final Path path;
         private final FileChannel channel;
+        private final Closeable closing;
+        private boolean isClosed;
 
-        private OpenFile(Path path, FileChannel channel) {
+        private OpenFile(Path path, FileChannel channel, Closeable closing) {
             this.path = path;
             this.channel = channel;
+            this.closing = closing;
         }
 
         @Override
@@ -302,7 +310,11 @@ public final class FileDisk implements Disk {
 
         @Override
         public void close() throws IOException {
-            channel.close();
+            // Once only: the channel may belong to another thread from then on.
+            if (!isClosed) {
+                isClosed = true;
+                closing.close();
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,9 +17,16 @@ import org.slf4j.LoggerFactory;
  */
 final class UnnamedFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(UnnamedFiles.class);
-    private static final long LARGE_BYTES = 16 << 20;
+    private static final long LARGE_BYTES = 8 << 20;
+    /** More than a file of the log, which is opened for each read. */
+    private static final long VERY_LARGE_BYTES = 128 << 20;
+    /** Each takes a descriptor, of which a node keeps only so many for its files. Beyond, the caller does wait. */
+    static final int WAITING_MAX = 3;
 
     private final Executor releasing;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+    /** Places of their own: many files of the log must not take those of a snapshot. */
+    private final Semaphore waitingVeryLarge = new Semaphore(WAITING_MAX);
 
     /** Makes one that lets go of large files in {@code releasing}. */
     UnnamedFiles(Executor releasing) {
@@ -38,8 +46,26 @@ final class UnnamedFiles {
             step.run();
         } finally {
             if (held != null) {
-                letGo(path, held);
+                letGo(path, held, isVeryLarge(held) ? waitingVeryLarge : waiting);
             }
+        }
+    }
+
+    /** Closes a file that was only read: it may have lost its name meanwhile, as a snapshot does while a peer is sent it. */
+    void closeRead(Path path, FileChannel read) throws IOException {
+        if (isVeryLarge(read)) {
+            letGo(path, read, waitingVeryLarge);
+        } else {
+            read.close();
+        }
+    }
+
+    private static boolean isVeryLarge(FileChannel file) {
+        try {
+            return file.size() >= VERY_LARGE_BYTES;
+        } catch (IOException e) {
+            LOGGER.debug("a file of unknown size is let go: {}", e.toString());
+            return false;
         }
     }
 
@@ -52,9 +78,16 @@ final class UnnamedFiles {
         }
     }
 
-    private void letGo(Path path, FileChannel held) {
+    private void letGo(Path path, FileChannel held, Semaphore places) {
+        if (!places.tryAcquire()) {
+            release(path, held);
+            return;
+        }
         try {
-            releasing.execute(() -> release(path, held));
+            releasing.execute(() -> {
+                release(path, held);
+                places.release();
+            });
         } catch (RejectedExecutionException e) {
             release(path, held); // The node ends.
         }

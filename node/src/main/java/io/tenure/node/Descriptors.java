@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class Descriptors {
     private static final Logger LOGGER = LoggerFactory.getLogger(Descriptors.class);
 
-    /** Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to look for rot. */
+    /** Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to look for rot, to give back room. */
     private static final int FILES_MAX = 24;
 
     private Descriptors() {}

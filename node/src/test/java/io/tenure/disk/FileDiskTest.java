@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +77,35 @@ final class FileDiskTest {
         }
     }
 
-    /** Whoever starts on a full disk waits for room, so it must be told that this is what is lacking. */
+    @Test
+    void roomIsGivenBackElsewhereButWithFewDescriptors() throws IOException {
+        List<Runnable> waiting = new ArrayList<>();
+        FileDisk disk = new FileDisk(waiting::add);
+        String path = temporary.resolve("large").toString();
+        for (int i = 0; i < 2 * UnnamedFiles.WAITING_MAX; i++) {
+            makeLarge(disk, path);
+            disk.delete(path);
+        }
+        assertThat(waiting).hasSize(UnnamedFiles.WAITING_MAX).allSatisfy(Runnable::run);
+        waiting.clear();
+
+        makeLarge(disk, path);
+        DiskFile sent = disk.openForReading(path);
+        disk.delete(path);
+        sent.close();
+        sent.close();
+        assertThat(waiting)
+                .as("a reader may be the last one to let go")
+                .hasSize(2)
+                .allSatisfy(Runnable::run);
+    }
+
+    private static void makeLarge(Disk disk, String path) throws IOException {
+        try (DiskFile file = disk.openNew(path)) {
+            file.write(128 << 20, ByteBuffer.allocate(1));
+        }
+    }
+
     /** Their room comes back later, which is nobody's business. */
     @Test
     void largeFilesLoseTheirNamesAtOnce() throws IOException {
@@ -100,6 +129,7 @@ final class FileDiskTest {
         assertThatThrownBy(() -> disk.delete(large)).isInstanceOf(IOException.class);
     }
 
+    /** Whoever starts on a full disk waits for room, so it must be told that this is what is lacking. */
     @Test
     void aFolderForWhichThereIsNoRoomIsAFullDiskToo() throws IOException {
         assumeThat(Path.of("/dev/full")).exists();
