@@ -96,6 +96,15 @@ public final class LineFormat {
         return at;
     }
 
+    /** Where the first line feed stands; {@code to} if there is none. */
+    public static int endOfLine(byte[] bytes, int from, int to) {
+        int at = endOfText(bytes, from, to);
+        while (at < to && bytes[at] != '\n') {
+            at = endOfText(bytes, at + 1, to);
+        }
+        return at;
+    }
+
     /** Where the first line feed or NUL stands; {@code to} if there is none. */
     public static int endOfText(byte[] bytes, int from, int to) {
         int at = from;

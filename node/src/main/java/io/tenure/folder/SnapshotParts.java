@@ -1,9 +1,11 @@
 package io.tenure.folder;
 
 import io.tenure.disk.DiskFile;
+import io.tenure.entry.LineFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
@@ -82,17 +84,18 @@ public final class SnapshotParts {
 
     private void take(byte[] bytes, int count) {
         int from = 0;
-        for (int i = 0; i < count; i++) {
-            if (lineBytes < LINE_START_BYTES) {
-                lineStart[lineBytes++] = bytes[i];
+        while (from < count) {
+            int lineFeed = LineFormat.endOfLine(bytes, from, count);
+            int to = Math.min(lineFeed + 1, count);
+            int kept = Math.min(to - from, LINE_START_BYTES - lineBytes);
+            System.arraycopy(bytes, from, lineStart, lineBytes, kept);
+            lineBytes += kept;
+            update(bytes, from, to);
+            if (lineFeed < count) {
+                endLine(at + to);
             }
-            if (bytes[i] == '\n') {
-                update(bytes, from, i + 1);
-                from = i + 1;
-                endLine(at + from);
-            }
+            from = to;
         }
-        update(bytes, from, count);
         at += count;
     }
 
@@ -131,7 +134,7 @@ public final class SnapshotParts {
     }
 
     private static String hex(long checksum) {
-        return String.format("%08x", checksum);
+        return HexFormat.of().toHexDigits((int) checksum);
     }
 
     private SnapshotDamagedException damaged(String problem) {

@@ -13,10 +13,11 @@ import io.tenure.raft.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.agrona.collections.IntArrayList;
 
 /**
  * Reads a snapshot file, part by part: a part is judged as a whole before anything of it is shown, and at most one is in
@@ -42,6 +43,13 @@ public final class SnapshotReader implements AutoCloseable {
         public void value(byte[] keyValue) {}
     }
 
+    /** What comes next in the file. */
+    private enum Next {
+        PART,
+        END,
+        NOTHING_YET
+    }
+
     private final Disk disk;
     private final String path;
     private final CRC32C partCrc = new CRC32C();
@@ -54,10 +62,14 @@ public final class SnapshotReader implements AutoCloseable {
     private long fileAt;
     private long fileSize;
 
-    /** Where in the array the lines of the part end, and where the line that closes it does. */
-    private int partEnd;
-
+    /** Where in the array the lines of the part end, as far as they were found. */
+    private final IntArrayList lineEnds = new IntArrayList();
+    /** Up to here the array was searched for the ends of lines. */
+    private int searched;
+    /** Where the line ends that closes the part; 0 while that was not found. */
     private int partLineEnd;
+    /** Whether more may yet be written to the file. */
+    private boolean isGrowing;
 
     /** Number of the line that is looked at. */
     private long line;
@@ -98,18 +110,41 @@ public final class SnapshotReader implements AutoCloseable {
      * @return whether that was all, and all of it good
      */
     public boolean step(SnapshotVisitor visitor, int bytesMax) throws IOException {
-        if (file == null) {
-            file = disk.openForReading(path);
-            fileSize = file.size();
+        if (file == null || isGrowing) {
+            open();
+            isGrowing = false;
         }
         for (long read = 0; read < bytesMax; read += partLineEnd) {
-            if (!readPart()) {
+            if (readPart() == Next.END) {
                 checkEnd();
                 return true;
             }
             visitPart(visitor);
         }
         return false;
+    }
+
+    /**
+     * Reads the parts that are whole by now of a file that is still being appended to; {@link #read} does the rest.
+     *
+     * @throws SnapshotDamagedException if one of them is not good, or the snapshot ends already
+     */
+    public void readArrived(SnapshotVisitor visitor) throws IOException {
+        open();
+        isGrowing = true;
+        for (Next next = readPart(); next != Next.NOTHING_YET; next = readPart()) {
+            if (next == Next.END) {
+                throw damaged("there is something after the end");
+            }
+            visitPart(visitor);
+        }
+    }
+
+    private void open() throws IOException {
+        if (file == null) {
+            file = disk.openForReading(path);
+        }
+        fileSize = file.size();
     }
 
     /** Whether the file by that name is still the one that is being read; a snapshot never changes, but is replaced. */
@@ -154,7 +189,7 @@ public final class SnapshotReader implements AutoCloseable {
             if (!text.endsWith("\n") || !text.startsWith(SnapshotWriter.END, start)) {
                 throw damaged("the file has no end");
             }
-            if (!readPart()) {
+            if (readPart() != Next.PART) {
                 throw damaged("the first part is missing");
             }
             visitPart(new Ignoring());
@@ -162,15 +197,15 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** Has the next part at the beginning of the array, verified; false if the end line is there instead. */
-    private boolean readPart() throws IOException {
-        consume(partLineEnd);
-        partLineEnd = 0;
-        int start = 0;
-        long lines = 0;
-        while (true) {
-            int end = endOfLine(start, lines);
-            lines++;
+    /** Has the next part at the beginning of the array, verified; or the end line. */
+    private Next readPart() throws IOException {
+        if (partLineEnd > 0) {
+            consumePart();
+        }
+        int start = lineEnds.isEmpty() ? 0 : lineEnds.getInt(lineEnds.size() - 1);
+        while (findLineEnd()) {
+            int end = searched;
+            int lines = lineEnds.size() + 1;
             if (start > 0 && startsWith(start, SnapshotWriter.PART)) {
                 partCrc.reset();
                 partCrc.update(bytes, 0, start);
@@ -178,9 +213,8 @@ public final class SnapshotReader implements AutoCloseable {
                     line += lines;
                     throw damaged("the checksum of the " + (lines - 1) + " lines before is wrong");
                 }
-                partEnd = start;
                 partLineEnd = end;
-                return true;
+                return Next.PART;
             }
             if (startsWith(start, SnapshotWriter.END)) {
                 line++;
@@ -189,10 +223,12 @@ public final class SnapshotReader implements AutoCloseable {
                     throw damaged("the lines before it are in no part");
                 }
                 partLineEnd = end;
-                return false;
+                return Next.END;
             }
+            lineEnds.addInt(end);
             start = end;
         }
+        return Next.NOTHING_YET;
     }
 
     private void checkEnd() {
@@ -206,23 +242,24 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** Returns the place behind the line feed. */
-    private int endOfLine(int start, long lines) throws IOException {
-        int at = start;
+    /** Searches on until behind the next line feed; false if that is yet to be written. */
+    private boolean findLineEnd() throws IOException {
         while (true) {
-            for (at = LineFormat.endOfText(bytes, at, limit);
-                    at < limit;
-                    at = LineFormat.endOfText(bytes, at + 1, limit)) {
-                if (bytes[at] == '\n') {
-                    return at + 1;
-                }
+            searched = LineFormat.endOfLine(bytes, searched, limit);
+            if (searched < limit) {
+                searched++;
+                return true;
+            }
+            if (isGrowing && fileAt == fileSize) {
+                return false;
             }
             if (fileAt == fileSize || limit > PART_BYTES_MAX) {
-                line += lines + 1;
+                line += lineEnds.size() + 1;
                 throw damaged(fileAt == fileSize ? "the file has no end" : "the part has no end");
             }
             if (limit == bytes.length) {
-                long more = Math.min(Math.max(READ_BYTES, bytes.length), fileSize - fileAt);
+                long left = isGrowing ? Long.MAX_VALUE : fileSize - fileAt;
+                long more = Math.min(Math.max(READ_BYTES, bytes.length), left);
                 bytes = Arrays.copyOf(bytes, Math.toIntExact(bytes.length + more));
             }
             int count = (int) Math.min(bytes.length - limit, fileSize - fileAt);
@@ -232,20 +269,19 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    private void consume(int count) {
-        wholeCrc.update(bytes, 0, count);
-        System.arraycopy(bytes, count, bytes, 0, limit - count);
-        limit -= count;
+    private void consumePart() {
+        wholeCrc.update(bytes, 0, partLineEnd);
+        System.arraycopy(bytes, partLineEnd, bytes, 0, limit - partLineEnd);
+        limit -= partLineEnd;
+        lineEnds.clear();
+        searched = 0;
+        partLineEnd = 0;
     }
 
     private void visitPart(SnapshotVisitor visitor) {
         int start = 0;
-        while (start < partEnd) {
-            int end = LineFormat.endOfText(bytes, start, partEnd);
-            while (bytes[end] != '\n') {
-                end = LineFormat.endOfText(bytes, end + 1, partEnd);
-            }
-            end++;
+        for (int i = 0; i < lineEnds.size(); i++) {
+            int end = lineEnds.getInt(i);
             line++;
             visitLine(start, end, visitor);
             start = end;
@@ -322,17 +358,14 @@ public final class SnapshotReader implements AutoCloseable {
         if (numbers.length < 4) {
             throw damaged("a session of too few numbers");
         }
-        List<Long> indexes = new ArrayList<>(numbers.length - 4);
         for (int i = 1; i < numbers.length; i++) {
             boolean isIndex = i != 2;
             if (numbers[i] < 0 || (isIndex && numbers[i] > last.index())) {
                 throw damaged("a session with an index outside of 0.." + last.index());
             }
-            if (i >= 4) {
-                indexes.add(numbers[i]);
-            }
         }
-        return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], List.copyOf(indexes));
+        List<Long> indexes = SessionRecord.indexesOf(numbers.length - 4, below -> numbers[4 + below]);
+        return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes);
     }
 
     /** The numbers after {@code word}, each as {@link Long#toString} writes it. */
@@ -372,7 +405,7 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     private static String hex(CRC32C crc) {
-        return String.format("%08x", crc.getValue());
+        return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
     private SnapshotDamagedException damaged(String problem) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
@@ -182,7 +183,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     private SnapshotWriter hex(CRC32C crc) {
-        return ascii(String.format("%08x", crc.getValue()));
+        return ascii(HexFormat.of().toHexDigits((int) crc.getValue()));
     }
 
     private void line() {

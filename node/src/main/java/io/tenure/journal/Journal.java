@@ -254,6 +254,11 @@ public final class Journal implements AutoCloseable {
         return Math.min(log.firstIndexKeeping(bytes), Math.max(bound, snapshots.oldestSending() + 1));
     }
 
+    /** From where on to keep the log so that {@link #compact} deletes about so much text, and one pair at least. */
+    long firstIndexDropping(long bytes) {
+        return log.firstIndexDropping(bytes);
+    }
+
     /**
      * Takes a piece of a peer's snapshot, if it is the next one. A piece of offset 0 of another snapshot drops what was
      * there; anything else changes nothing. Nothing is durable yet.
@@ -267,7 +272,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Forces the complete snapshot of a peer and reads all of it. Takes a second or so per 100 MB.
+     * Forces the complete snapshot of a peer and reads what of it was not verified as it arrived.
      *
      * @return what it holds besides values; null if it is not good, and was dropped
      */

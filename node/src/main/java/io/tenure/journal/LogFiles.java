@@ -237,6 +237,18 @@ public final class LogFiles implements AutoCloseable {
         return firstIndex;
     }
 
+    /** First index of the pair that is left if the oldest ones go, as few as have {@code bytes} of text. */
+    long firstIndexDropping(long bytes) {
+        long dropped = 0;
+        for (Segment segment : rolled) {
+            if (dropped >= bytes) {
+                return segment.firstIndex();
+            }
+            dropped += segment.textBytes();
+        }
+        return active.firstIndex();
+    }
+
     /** Drops the rolled pairs below {@code start}, which is noted durably. */
     void drop(LogStart start) throws IOException {
         rolled.removeIf(segment -> segment.lastIndex() <= start.base().index());

@@ -10,13 +10,10 @@ import io.tenure.folder.SnapshotParts;
 import io.tenure.folder.SnapshotReader;
 import io.tenure.folder.SnapshotWriter;
 import io.tenure.handoff.ReceivedSnapshot;
-import io.tenure.handoff.SessionRecord;
-import io.tenure.handoff.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +55,7 @@ public final class SnapshotFiles implements AutoCloseable {
     private long incomingBytes;
     private long incomingForcedBytes;
     private DiskFile incoming;
+    private IncomingCheck check;
     private ReceivedSnapshot verified;
 
     public SnapshotFiles(Disk disk, LogFolder folder, EntryId current) {
@@ -103,6 +101,7 @@ public final class SnapshotFiles implements AutoCloseable {
             if (!known) {
                 dropIncoming();
                 incoming = disk.open(folder.incomingSnapshot());
+                check = new IncomingCheck(disk, folder.incomingSnapshot());
                 incomingLast = last;
                 incomingTotalBytes = totalBytes;
             }
@@ -123,6 +122,9 @@ public final class SnapshotFiles implements AutoCloseable {
                 incoming.force();
                 incomingForcedBytes = incomingBytes;
             }
+            if (incomingBytes < incomingTotalBytes) {
+                check.onGrown(incomingBytes);
+            }
         }
     }
 
@@ -139,18 +141,12 @@ public final class SnapshotFiles implements AutoCloseable {
         incoming = null;
         // Its name, too, is durable before the metadata says that it is to be installed.
         disk.forceFolder(folder.path());
-        SessionsOnly visitor = new SessionsOnly();
-        try {
-            SnapshotHeader header = new SnapshotReader(disk, folder.incomingSnapshot()).read(visitor);
-            if (header.last().equals(incomingLast)) {
-                verified = new ReceivedSnapshot(header, visitor.sessions);
-                return verified;
-            }
-        } catch (SnapshotDamagedException e) {
-            // Not rot of this disk: the bytes came like that. What comes next is a transfer from the beginning.
-            dropIncoming();
-            return null;
+        ReceivedSnapshot received = check.finish();
+        if (received != null && received.header().last().equals(incomingLast)) {
+            verified = received;
+            return verified;
         }
+        // What comes next is a transfer from the beginning.
         dropIncoming();
         return null;
     }
@@ -240,16 +236,24 @@ public final class SnapshotFiles implements AutoCloseable {
         for (Integer peer : List.copyOf(sending.keySet())) {
             endSending(peer);
         }
-        if (incoming != null) {
-            incoming.close();
+        closeIncoming();
+    }
+
+    private void closeIncoming() throws IOException {
+        try {
+            if (check != null) {
+                check.close();
+            }
+        } finally {
+            if (incoming != null) {
+                incoming.close();
+            }
         }
     }
 
     /** Drops what was received of a peer. */
     void dropIncoming() throws IOException {
-        if (incoming != null) {
-            incoming.close();
-        }
+        closeIncoming();
         forgetIncoming();
         if (disk.exists(folder.incomingSnapshot())) {
             disk.delete(folder.incomingSnapshot());
@@ -258,19 +262,11 @@ public final class SnapshotFiles implements AutoCloseable {
 
     private void forgetIncoming() {
         incoming = null;
+        check = null;
         incomingLast = null;
         incomingBytes = 0;
         incomingForcedBytes = 0;
         incomingTotalBytes = 0;
         verified = null;
-    }
-
-    private static final class SessionsOnly extends SnapshotReader.Ignoring {
-        private final List<SessionRecord> sessions = new ArrayList<>();
-
-        @Override
-        public void session(SessionRecord session) {
-            sessions.add(session);
-        }
     }
 }

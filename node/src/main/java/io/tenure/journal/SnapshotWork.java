@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 final class SnapshotWork {
     /** Log kept for a peer that is being sent a snapshot, besides what is kept anyway. */
     private static final long HELD_LOG_BYTES = 64 << 20;
+    /** Of log that is deleted between two groups of writes, rounded up to whole files: there is as much to delete as a snapshot is large. */
+    static final long DROPPED_BYTES_A_TURN = 4 << 20;
 
     private final Journal journal;
     private final long keepLogBytes;
@@ -57,9 +59,15 @@ final class SnapshotWork {
                 return taken;
             }
         }
-        if (adopted
-                && journal.compact(journal.firstIndexKeeping(diskFull ? 0 : keepLogBytes, HELD_LOG_BYTES)) == null) {
-            return taken; // The next one is not ordered before, so the room that this frees is not put off for it.
+        if (adopted) {
+            long keepFrom = journal.firstIndexKeeping(diskFull ? 0 : keepLogBytes, HELD_LOG_BYTES);
+            long stepTo = journal.firstIndexDropping(DROPPED_BYTES_A_TURN);
+            if (journal.compact(Math.min(keepFrom, stepTo)) == null) {
+                return taken; // The next one is not ordered before, so the room that this frees is not put off for it.
+            }
+            if (stepTo < keepFrom && stepTo <= journal.snapshot().index()) {
+                return 1;
+            }
         }
         completions.accept(new Input.SnapshotWritten(finished.last(), finished.bytes(), journal.base()));
         finished = null;

@@ -11,16 +11,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.disk.CrashDisk;
 import io.tenure.disk.CrashDisk.Unforced;
 import io.tenure.disk.Disk;
+import io.tenure.entry.LineEncoder;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.SnapshotFileTest;
+import io.tenure.handoff.Inbox;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
+import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.Input;
 import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -117,6 +122,27 @@ final class JournalSnapshotTest {
         assertThat(report.problems()).isEmpty();
         assertThat(report.entries()).isEqualTo(4);
         assertThat(report.notes()).anyMatch(note -> note.contains("snapshot.txt: 1 keys, up to entry 8 of term 1"));
+    }
+
+    @Test
+    void aLongLogIsDeletedInSeveralTurns() throws IOException {
+        Journal journal = JournalFixture.open(disk, LIMITS);
+        String value = "v".repeat((int) SnapshotWork.DROPPED_BYTES_A_TURN / 2);
+        for (int i = 1; i <= 7; i++) {
+            write(journal, append(i, i, LineEncoder.set("k", value, 7, i, 0)));
+        }
+        take(disk, 5, 0, "k");
+        EntryId last = new EntryId(5, 0);
+        Inbox<WrittenSnapshot> written = new Inbox<>(4, () -> {});
+        written.offer(new WrittenSnapshot(last, 1));
+        List<Input> told = new ArrayList<>();
+        SnapshotWork work = new SnapshotWork(journal, 0, written, received -> {}, told::add);
+        for (long base : List.of(2L, 4L, 5L)) {
+            assertThat(told).isEmpty();
+            assertThat(work.adopt(false)).isPositive();
+            assertThat(journal.base().index()).isEqualTo(base);
+        }
+        assertThat(told).containsExactly(new Input.SnapshotWritten(last, 1, last));
     }
 
     @Test

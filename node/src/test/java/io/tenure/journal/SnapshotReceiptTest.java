@@ -14,9 +14,13 @@ import io.tenure.raft.Input;
 import io.tenure.raft.SnapshotChunk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pieces of a leader's snapshot as they come in. */
 class SnapshotReceiptTest {
@@ -48,14 +52,68 @@ class SnapshotReceiptTest {
         journal.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4099, 1 << 16, 1 << 18})
+    void littleIsLeftToVerifyAfterTheLastPiece(int pieceBytes) throws IOException {
+        byte[] bytes = snapshot(7, manyValues());
+        int offset = storeAllButLast(bytes, pieceBytes);
+        // What was verified is not read again: else this would be seen.
+        byte[] stored = disk.content(FOLDER + "/snapshot.in");
+        Arrays.fill(stored, 0, offset - (1 << 17), (byte) 0);
+        disk.setContent(FOLDER + "/snapshot.in", stored);
+        store(bytes, offset, bytes.length);
+        assertThat(completions).endsWith(new Input.ChunkStored(LAST, bytes.length, true));
+        assertThat(received)
+                .singleElement()
+                .satisfies(each -> assertThat(each.sessions()).hasSize(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.2, 0.7, 0.99, 1})
+    void damageInAnyPieceHasAllSentAgain(double where) throws IOException {
+        byte[] bytes = snapshot(7, manyValues());
+        byte[] damaged = bytes.clone();
+        damaged[(int) (where * (bytes.length - 1))] ^= 1;
+        store(damaged, storeAllButLast(damaged, 50_000), bytes.length);
+        assertThat(completions).endsWith(new Input.ChunkStored(LAST, 0, false));
+        assertThat(received).isEmpty();
+        store(bytes, storeAllButLast(bytes, 50_000), bytes.length);
+        assertThat(received).hasSize(1);
+    }
+
+    private int storeAllButLast(byte[] bytes, int pieceBytes) {
+        int offset = 0;
+        for (; offset + pieceBytes < bytes.length; offset += pieceBytes) {
+            store(bytes, offset, offset + pieceBytes);
+        }
+        return offset;
+    }
+
+    private void store(byte[] bytes, int from, int to) {
+        work.store(new SnapshotChunk(LAST, bytes.length, from, Arrays.copyOfRange(bytes, from, to)));
+    }
+
+    /** One of them is longer than any piece. */
+    private static SortedMap<String, String> manyValues() {
+        SortedMap<String, String> values = new TreeMap<>();
+        for (int key = 0; key < 8000; key++) {
+            values.put("k" + key, "v".repeat(key == 2 ? 600_000 : 100));
+        }
+        return values;
+    }
+
     private static byte[] snapshot(long session) throws IOException {
+        return snapshot(session, new TreeMap<>());
+    }
+
+    private static byte[] snapshot(long session, SortedMap<String, String> values) throws IOException {
         CrashDisk other = new CrashDisk();
         JournalFixture.open(other).close();
         SnapshotFileTest.write(
                 other,
                 new SnapshotHeader(LAST, 2500, 0, 0),
                 List.of(new SessionRecord(session, 0, 1, 1, List.of(1L))),
-                new TreeMap<>());
+                values);
         return other.content(FOLDER + "/snapshot.tmp");
     }
 }
