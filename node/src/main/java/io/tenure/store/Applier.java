@@ -20,7 +20,7 @@ import java.util.List;
 public final class Applier implements Stage {
     private static final int BATCHES_A_TURN = 64;
     /** Entries whose keys are looked for together. */
-    private static final int ENTRIES_AHEAD = 16;
+    private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
     private final StateMachine store;
     private final Inbox<ApplyBatch> batches;
@@ -28,6 +28,7 @@ public final class Applier implements Stage {
     private final Inbox<SnapshotTask> snapshots;
     private final AppliedListener listener;
     private final LineParser parser = new LineParser();
+    private final long[] hashesAhead = new long[ENTRIES_AHEAD];
     /** The batch that waits until the snapshot which comes before it is loaded; null if none does. */
     private ApplyBatch loading;
 
@@ -129,8 +130,9 @@ public final class Applier implements Stage {
     private void prefetch(List<Entry> entries, int from) {
         int to = Math.min(from + ENTRIES_AHEAD, entries.size());
         for (int i = from; i < to; i++) {
-            store.prefetch(entries.get(i).keyHash());
+            hashesAhead[i - from] = entries.get(i).keyHash();
         }
+        store.prefetch(hashesAhead, to - from);
     }
 
     private void order(SnapshotTask task) {

@@ -15,6 +15,7 @@ final class Bucket {
     static final long DEAD = 1;
 
     private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
+    private static final int SLOTS_A_CACHE_LINE = 8;
     private static final int SLOTS_MIN = 16;
     /** What one takes that holds no key. */
     static final long EMPTY_BYTES = SLOTS_MIN * Long.BYTES;
@@ -67,6 +68,21 @@ final class Bucket {
         return (long) SLOTS.getAcquire(slots, at);
     }
 
+    /** Loads the slots that a search for this hash mostly ends in; what is returned means nothing. Writer's thread. */
+    int prefetch(long hash) {
+        int at = home(hash);
+        return (int) (slots[at] + slots[Math.min(at + SLOTS_A_CACHE_LINE, slots.length - 1)]);
+    }
+
+    /** Place of the first record that may be of this hash; {@link #EMPTY} if there is none. Writer's thread. */
+    long likelyPlace(long hash) {
+        int at = home(hash);
+        while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {
+            at = next(at);
+        }
+        return placeIn(slots[at]);
+    }
+
     int size() {
         return slots.length;
     }
@@ -114,12 +130,12 @@ final class Bucket {
     }
 
     /** The living keys with room for more. */
-    Bucket larger(long imagesTaken) {
-        Bucket larger = withRoom(depth, imagesTaken, living);
+    Bucket resized(long imagesTaken) {
+        Bucket resized = withRoom(depth, imagesTaken, living);
         for (long slot : slots) {
-            larger.take(slot);
+            resized.take(slot);
         }
-        return larger;
+        return resized;
     }
 
     /** How many living keys have that bit set which the next level tells apart. */
@@ -131,7 +147,7 @@ final class Bucket {
         return count;
     }
 
-    /** The living keys of one half. */
+    /** The living keys of one half, in a bucket made for {@code count}. */
     Bucket half(boolean upper, int count, long imagesTaken) {
         Bucket half = withRoom(depth + 1, imagesTaken, count);
         for (long slot : slots) {

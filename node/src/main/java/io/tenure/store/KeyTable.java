@@ -42,6 +42,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class KeyTable {
     /** More living keys make two buckets of one. */
     private static final int SPLIT_KEYS = 1 << 10;
+    /** A bucket that is made for so many takes an eighth more. */
+    private static final int ROOM_UNTIL_SPLIT = SPLIT_KEYS * 9 / 10;
 
     /** Of the keys of a bucket: fewer in one half, and to split it gains nothing. */
     private static final int HALF_SHARE_MIN = 8;
@@ -82,11 +84,12 @@ final class KeyTable {
     private final AtomicInteger recordsRead = new AtomicInteger();
 
     private boolean slabsAreShown;
+    private boolean expectsMany;
     private long spareBytesMax = SPARE_BYTES_MAX;
     private int movesDue;
     private final long[] places = new long[Slabs.GROUP];
     private final long[] hashes = new long[Slabs.GROUP];
-    /** Of no meaning; see {@link #prefetch}. */
+    /** Of no meaning: to use what {@link #prefetch} loads keeps the compiler from leaving it out. */
     private int unusedLoads;
 
     private long slotCount;
@@ -107,6 +110,26 @@ final class KeyTable {
     /** Whether cleaning waits for as long as there is memory. */
     void putOffCleaning(boolean waits) {
         spareBytesMax = waits ? Long.MAX_VALUE : SPARE_BYTES_MAX;
+    }
+
+    /** Many new keys are to come: until {@link #trim}, the halves of a bucket get room for all that come before they are split again. */
+    void expectMany() {
+        expectsMany = true;
+    }
+
+    /** Gives back the slots that were not needed. Looks at all keys, so only while nobody is served. */
+    void trim() {
+        expectsMany = false;
+        Bucket[] all = directory;
+        if (all.length == 1) {
+            return; // Nothing was split.
+        }
+        for (int place = 0; place < all.length; place += all.length >>> all[place].depth) {
+            Bucket fitting = all[place].resized(imagesTaken);
+            slotCount += fitting.size() - all[place].size();
+            long firstHash = (long) place << (Long.numberOfLeadingZeros(all.length) + 1);
+            publish(fitting, firstHash);
+        }
     }
 
     /** Forgets all keys; images keep what they hold. */
@@ -209,18 +232,32 @@ final class KeyTable {
     }
 
     /**
-     * Loads what {@link #set} of that hash will look at first. Where many keys are to be set, their slots and records lie anywhere
-     * in memory, and a processor waits for many of them together about as long as for one: but only if no load needs what
-     * another one brings. What is returned means nothing; to use it keeps the loads from being left out.
+     * Loads what {@link #set} of these hashes, {@link Slabs#GROUP} at most, will look at. Buckets, slots and records lie anywhere in memory,
+     * and a processor waits for many of them together about as long as for one: but only if no load or branch needs what
+     * another load brings. Hence a short loop for each link of the chain.
      */
-    int prefetch(long hash) {
-        Bucket bucket = bucketOf(hash);
-        long slot = bucket.slot(bucket.home(hash));
-        if (!Bucket.mayHold(slot, hash)) {
-            return (int) slot;
+    void prefetch(long[] keyHashes, int count) {
+        prefetchSlots(keyHashes, count);
+        int found = 0;
+        for (int i = 0; i < count; i++) {
+            places[found] = bucketOf(keyHashes[i]).likelyPlace(keyHashes[i]);
+            found += places[found] == Bucket.EMPTY ? 0 : 1;
         }
-        long place = Bucket.placeIn(slot);
-        return slabs.slabOf(place)[slabs.offsetOf(place)];
+        for (int i = 0; i < found; i++) {
+            unusedLoads += slabs.slabOf(places[i])[slabs.offsetOf(places[i])];
+        }
+    }
+
+    private void prefetchSlots(long[] keyHashes, int count) {
+        Bucket[] all = directory;
+        int loaded = 0;
+        for (int i = 0; i < count; i++) {
+            loaded += all[placeOf(all, keyHashes[i])].size();
+        }
+        for (int i = 0; i < count; i++) {
+            loaded += all[placeOf(all, keyHashes[i])].prefetch(keyHashes[i]);
+        }
+        unusedLoads += loaded;
     }
 
     /** Sets the key of a {@link KeyValue}, whose hash is {@code hash}. */
@@ -307,9 +344,8 @@ final class KeyTable {
             byte[] slab = slabs.slabOf(places[i]);
             int offset = slabs.offsetOf(places[i]);
             hashes[i] = hashing.of(slab, offset + Slabs.HEADER_BYTES, Slabs.keyLength(slab, offset));
-            Bucket bucket = bucketOf(hashes[i]);
-            unusedLoads += (int) bucket.slot(bucket.home(hashes[i]));
         }
+        prefetchSlots(hashes, count);
         for (int i = 0; i < count; i++) {
             move(places[i], hashes[i]);
         }
@@ -369,13 +405,14 @@ final class KeyTable {
         }
         slotCount -= full.size();
         if (!isSplit) {
-            Bucket larger = full.larger(imagesTaken);
+            Bucket larger = full.resized(imagesTaken);
             slotCount += larger.size();
             publish(larger, hash);
             return larger;
         }
-        Bucket lowerHalf = full.half(false, full.living() - upper, imagesTaken);
-        Bucket upperHalf = full.half(true, upper, imagesTaken);
+        int roomMin = expectsMany ? ROOM_UNTIL_SPLIT : 0;
+        Bucket lowerHalf = full.half(false, Math.max(roomMin, full.living() - upper), imagesTaken);
+        Bucket upperHalf = full.half(true, Math.max(roomMin, upper), imagesTaken);
         slotCount += lowerHalf.size() + upperHalf.size();
         long bit = Long.MIN_VALUE >>> full.depth;
         publish(lowerHalf, hash & ~bit);

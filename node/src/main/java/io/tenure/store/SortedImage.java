@@ -44,6 +44,10 @@ final class SortedImage implements SnapshotValues {
     private Sorted[] inOrder = {};
     private int at = -1;
 
+    private final long[] ahead = new long[Slabs.GROUP];
+    /** Of no meaning; see {@link KeyTable#prefetch}. */
+    private int unusedLoads;
+
     /** A record that is in its order. */
     private static final class Sorted {
         private final byte[] key;
@@ -108,6 +112,7 @@ final class SortedImage implements SnapshotValues {
     private void findRanges() {
         int to = Math.min(done + PLACES_A_STEP, image.count());
         for (; done < to; done++) {
+            prefetchAt(done);
             long place = places.get(done);
             int found = rangeOf(place);
             places.set(done, ((long) found << Slabs.PLACE_BITS) | place);
@@ -120,6 +125,17 @@ final class SortedImage implements SnapshotValues {
                 ends[i] += ends[i - 1];
             }
             begin(Phase.MOVE_TO_RANGES);
+        }
+    }
+
+    /** Where a group of places begins, loads the keys of all of them together. */
+    private void prefetchAt(int first) {
+        int count = first % ahead.length == 0 ? Math.min(ahead.length, image.count() - first) : 0;
+        for (int i = 0; i < count; i++) {
+            ahead[i] = places.get(first + i) & PLACE;
+        }
+        for (int i = 0; i < count; i++) {
+            unusedLoads += image.slabOf(ahead[i])[image.offsetOf(ahead[i])];
         }
     }
 
@@ -177,6 +193,7 @@ final class SortedImage implements SnapshotValues {
         int begin = next == 0 ? 0 : ends[next - 1];
         inOrder = new Sorted[ends[next] - begin];
         for (int i = 0; i < inOrder.length; i++) {
+            prefetchAt(begin + i);
             long place = places.get(begin + i) & PLACE;
             inOrder[i] = new Sorted(image.key(place), place);
         }

@@ -18,7 +18,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private static final long LOADING = -1;
 
     /** Values of a snapshot whose keys are looked for together. */
-    private static final int LOADED_TOGETHER = 32;
+    private static final int LOADED_TOGETHER = Slabs.GROUP;
 
     private static final int LOADED_BYTES_MAX = 64 << 10;
 
@@ -34,6 +34,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile long dataBytes;
 
     private volatile long besideBytes;
+    private volatile long heldBytes;
 
     /** What was loaded last and is not set yet. */
     private final byte[][] loaded = new byte[LOADED_TOGETHER][];
@@ -41,9 +42,6 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private final long[] loadedHashes = new long[LOADED_TOGETHER];
     private int loadedCount;
     private int loadedBytes;
-
-    /** Of no meaning; see {@link KeyTable#prefetch}. */
-    private int unusedLoads;
 
     /** Makes an empty one that takes as much memory as it is given to hold. */
     public StateMachine() {
@@ -76,6 +74,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.valueLength(KeyHash.of(key), key) >= valueLength;
     }
 
+    /** What slabs and slots take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
+    public long heldBytes() {
+        return heldBytes;
+    }
+
     /** Whether more is held now than this node's memory can, without what growing takes. By whoever sets values. */
     public boolean isOverfull() {
         return values.heldBytes() > bounds.heldBytesMax();
@@ -100,6 +103,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     void countMemory() {
         dataBytes = values.dataBytes();
         besideBytes = values.besideBytes();
+        heldBytes = values.heldBytes();
     }
 
     @Override
@@ -158,9 +162,9 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd);
     }
 
-    /** Has the memory near that {@link #set} of this hash needs; see {@link KeyTable#prefetch}. */
-    void prefetch(long keyHash) {
-        unusedLoads += values.prefetch(keyHash);
+    /** Has the memory near that {@link #set} of these hashes needs; see {@link KeyTable#prefetch}. */
+    void prefetch(long[] keyHashes, int count) {
+        values.prefetch(keyHashes, count);
     }
 
     /** Everything up to {@code index} is visible now. */
@@ -183,6 +187,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loads.incrementAndGet();
         loadedCount = 0;
         values.clear();
+        values.expectMany();
     }
 
     /** One {@link KeyValue} of the snapshot; there at {@link #finishLoad} at the latest. */
@@ -197,8 +202,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private void setLoaded() {
         for (int i = 0; i < loadedCount; i++) {
             loadedHashes[i] = KeyValue.keyHash(loaded[i]);
-            prefetch(loadedHashes[i]);
         }
+        prefetch(loadedHashes, loadedCount);
         for (int i = 0; i < loadedCount; i++) {
             values.set(loadedHashes[i], loaded[i]);
             loaded[i] = null;
@@ -210,6 +215,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** The state is that of the snapshot at {@code index} now. */
     public void finishLoad(long index) {
         setLoaded();
+        values.trim();
         beginUpTo(index);
         countMemory();
         appliedIndex = index;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.entry.KeyValue;
 import io.tenure.handoff.SnapshotValues;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class MemoryCountTest {
     private static final int MIB = 1 << 20;
-    /** What any table has to append to, and to begin with, is not counted. */
-    private static final int FREE_BYTES = 2 * 4096 + 200;
+    /** What any table has to append to is not counted. */
+    private static final int FREE_BYTES = 2 * 4096;
 
     private final StateMachine store = new StateMachine(new MemoryBounds(100 * MIB, 120 * MIB, 0));
     private long index;
@@ -62,17 +63,17 @@ final class MemoryCountTest {
         try (SnapshotValues snapshot = store.snapshot()) {
             assertThat(snapshot.next()).isTrue();
             set(store, "abc", MIB);
-            assertThat(store.dataBytesMax()).isBetween(before - MIB - 100, before - MIB + FREE_BYTES);
+            assertThat(store.dataBytesMax() - FREE_BYTES).isBetween(before - MIB - 100, before - MIB);
             for (int i = 0; i < 10; i++) {
                 set(store, "abc", MIB);
                 set(store, "new", MIB);
             }
-            assertThat(store.dataBytesMax())
+            assertThat(store.dataBytesMax() - FREE_BYTES)
                     .as("only what the snapshot has of a key")
-                    .isBetween(before - MIB - 100, before - MIB + FREE_BYTES);
+                    .isBetween(before - MIB - 100, before - MIB);
         }
         store.countMemory();
-        assertThat(store.dataBytesMax()).as("though nothing was set since").isBetween(before - 100, before);
+        assertThat(store.dataBytesMax()).as("though nothing was set since").isEqualTo(before);
     }
 
     /** G1 gives an array of more than half a region whole ones. */
@@ -81,9 +82,9 @@ final class MemoryCountTest {
         StateMachine inRegions = new StateMachine(new MemoryBounds(100 * MIB, 120 * MIB, MIB));
         set(inRegions, "abc", MIB);
         assertThat(inRegions.dataBytes() + 100L * MIB - inRegions.dataBytesMax())
-                .isBetween(2L * MIB - FREE_BYTES, 2L * MIB + 100);
+                .isBetween(2L * MIB, 2L * MIB + 100);
         set(inRegions, "abc", 1000);
-        assertThat(inRegions.dataBytesMax()).as("but for a slab").isBetween(100L * MIB - MIB / 16, 100L * MIB);
+        assertThat(inRegions.dataBytesMax()).isEqualTo(100L * MIB);
     }
 
     @Test
@@ -93,5 +94,20 @@ final class MemoryCountTest {
         assertThat(small.isOverfull()).isFalse();
         small.load(KeyValue.of("b", "x".repeat(8 * MIB)));
         assertThat(small.isOverfull()).isTrue();
+    }
+
+    /** Just after all buckets were split, when they have most room to spare. */
+    @Test
+    void aLoadedTableHasAllKeysAndNoSlotsToSpare() {
+        int keys = 70_000;
+        store.startLoad();
+        for (int key = 0; key < keys; key++) {
+            store.load(KeyValue.of("k" + (100_000 + key), "v"));
+        }
+        store.finishLoad(1);
+        assertThat(IntStream.range(0, keys)).allMatch(key -> "v".equals(store.get("k" + (100_000 + key))));
+        assertThat(store.heldBytes() / keys)
+                .as("a record of 12 bytes, a slot and a half")
+                .isEqualTo(24);
     }
 }
