@@ -111,7 +111,7 @@ final class NodeAssembly {
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(RaftRings.SNAPSHOT_TASKS_MAX, snapshotBell);
         applier = new Applier(store, batches, replies, snapshotTasks, dump);
         SessionTable sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), Heap.numbersMax());
-        Replay replay = new Replay(sessions, store, applier);
+        Replay replay = new Replay(sessions, store, applier, seams.background());
         journal = replay.openJournal(settings, seams);
         Recovery recovery = journal.recovery();
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
@@ -256,6 +256,7 @@ final class NodeAssembly {
                 settings.limits().diskReserveBytes() / 2,
                 tasks,
                 store,
+                seams.background(),
                 applierBell,
                 each -> seams.afterDisk().accept(() -> offerWritten(written, each)));
     }
@@ -316,6 +317,7 @@ final class NodeAssembly {
         numbers.put("dataBytes", store::dataBytes);
         numbers.put("dataBytesMax", store::dataBytesMax);
         numbers.put("dumpErrors", dump::errors);
+        numbers.put("heldBytes", store::heldBytes);
         numbers.put("scrubPasses", scrubStage::passes);
         return numbers;
     }

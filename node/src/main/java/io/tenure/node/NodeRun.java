@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +63,7 @@ final class NodeRun implements AutoCloseable {
     private final Settings settings;
     private final Clock clock;
     private final Network network;
+    private final Executor background;
     private final Consumer<Throwable> onFailure;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final List<StageThread> threads = new ArrayList<>();
@@ -79,12 +81,14 @@ final class NodeRun implements AutoCloseable {
     /**
      * Prepares a run.
      *
+     * @param background for long work beside the stages: filling the table, giving back the room of files
      * @param onFailure takes what ends the run before its time: the first cause, and each failure of the disk; on any thread
      */
-    NodeRun(Settings settings, Clock clock, Network network, Consumer<Throwable> onFailure) {
+    NodeRun(Settings settings, Clock clock, Network network, Executor background, Consumer<Throwable> onFailure) {
         this.settings = settings;
         this.clock = clock;
         this.network = network;
+        this.background = background;
         this.onFailure = onFailure;
     }
 
@@ -212,7 +216,7 @@ final class NodeRun implements AutoCloseable {
 
     private Seams seams() {
         long bytesMax = settings.limits().dataBytesMax();
-        Disk disk = new FileDisk(network.resolver());
+        Disk disk = new FileDisk(background);
         return new Seams(
                 bytesMax == SettingsLimits.NO_QUOTA ? disk : new QuotaDisk(disk, settings.nodeFolder(), bytesMax),
                 clock,
@@ -229,7 +233,8 @@ final class NodeRun implements AutoCloseable {
                         peers,
                         completions),
                 Heap.forData(settings.limits()),
-                Runnable::run);
+                Runnable::run,
+                background);
     }
 
     private ClientServerLimits clientLimits() {

@@ -14,28 +14,30 @@ import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Builds the state of a node from what its journal holds, while that is opened: the snapshot, then the entries after it. */
 final class Replay implements JournalVisitor {
-    private static final int ENTRIES_TOGETHER = 512;
-    private static final int BYTES_TOGETHER_MAX = 64 << 10;
 
     private final SessionTable sessions;
     private final StateMachine store;
     private final Applier applier;
+    private final StoreFilling filling;
     private long committedBytes;
     /** Committed, and not applied yet: keys of many entries are quicker to find together. */
-    private final List<Entry> entries = new ArrayList<>(ENTRIES_TOGETHER);
+    private final List<Entry> entries = new ArrayList<>();
 
     private long firstIndex;
     private long bytes;
     /** Of the snapshot whose values are being loaded; 0 if they are there, or there is none. */
     private long snapshotIndex;
 
-    Replay(SessionTable sessions, StateMachine store, Applier applier) {
+    Replay(SessionTable sessions, StateMachine store, Applier applier, Executor background) {
         this.sessions = sessions;
         this.store = store;
         this.applier = applier;
+        this.filling =
+                new StoreFilling(store, background, () -> new JournalException("Can't start: " + Heap.tooSmall()));
     }
 
     /** Opens the journal of a node, which builds all of this. */
@@ -49,7 +51,13 @@ final class Replay implements JournalVisitor {
                         settings.limits().segmentBytes(), settings.limits().logWindowBytesMax()),
                 seams.random(),
                 this);
-        apply();
+        try {
+            apply();
+            filling.finish();
+        } catch (RuntimeException e) {
+            JournalException.closeAfter(e, journal);
+            throw e;
+        }
         store.endReplay();
         return journal;
     }
@@ -62,6 +70,7 @@ final class Replay implements JournalVisitor {
     @Override
     public void begin(SnapshotHeader header) {
         sessions.reset(header);
+        store.startLoad();
         snapshotIndex = header.last().index();
     }
 
@@ -72,8 +81,7 @@ final class Replay implements JournalVisitor {
 
     @Override
     public void value(byte[] keyValue) {
-        store.load(keyValue);
-        checkMemory();
+        filling.load(keyValue);
     }
 
     @Override
@@ -84,8 +92,8 @@ final class Replay implements JournalVisitor {
             committedBytes += entry.length();
             firstIndex = index - entries.size();
             entries.add(entry);
-            bytes += entry.length();
-            if (entries.size() == ENTRIES_TOGETHER || bytes > BYTES_TOGETHER_MAX) {
+            bytes += entry.memoryBytes();
+            if (bytes > StoreFilling.BATCH_BYTES) {
                 apply();
             }
         }
@@ -93,18 +101,13 @@ final class Replay implements JournalVisitor {
 
     private void apply() {
         if (snapshotIndex > 0) {
-            store.finishLoad(snapshotIndex);
+            filling.finishLoad(snapshotIndex);
             snapshotIndex = 0;
         }
-        applier.apply(firstIndex, entries);
+        long first = firstIndex;
+        List<Entry> batch = List.copyOf(entries);
+        filling.write(bytes, () -> applier.apply(first, batch));
         entries.clear();
         bytes = 0;
-        checkMemory();
-    }
-
-    private void checkMemory() {
-        if (store.isOverfull()) {
-            throw new JournalException("Can't start: " + Heap.tooSmall());
-        }
     }
 }

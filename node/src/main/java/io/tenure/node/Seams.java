@@ -10,6 +10,7 @@ import io.tenure.peer.PeerSender;
 import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
 import io.tenure.store.MemoryBounds;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -21,6 +22,7 @@ import java.util.random.RandomGenerator;
  * @param sentMax messages whose sending time a leader remembers
  * @param memory what keys and values may take of it
  * @param afterDisk runs what follows from work of the disk that has returned: at once, unless the disk's time is simulated
+ * @param background fills the table while a snapshot or the log is read; on another thread, where there are threads
  */
 record Seams(
         Disk disk,
@@ -30,7 +32,8 @@ record Seams(
         int sentMax,
         Links links,
         MemoryBounds memory,
-        Consumer<Runnable> afterDisk) {
+        Consumer<Runnable> afterDisk,
+        Executor background) {
     /** Where memory is not looked at. */
     Seams(
             Disk disk,
@@ -39,7 +42,16 @@ record Seams(
             long leaseMillisMax,
             Links links,
             Consumer<Runnable> afterDisk) {
-        this(disk, clock, random, leaseMillisMax, Parameters.SENT_MAX, links, MemoryBounds.NONE, afterDisk);
+        this(
+                disk,
+                clock,
+                random,
+                leaseMillisMax,
+                Parameters.SENT_MAX,
+                links,
+                MemoryBounds.NONE,
+                afterDisk,
+                Runnable::run);
     }
 
     /** Makes the way to the peers, once it is known who this node is. */

@@ -17,6 +17,7 @@ import io.tenure.journal.Snapshots;
 import io.tenure.store.StateMachine;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,7 @@ final class SnapshotStage implements Stage {
     private final long leftBytesMin;
     private final Inbox<SnapshotTask> tasks;
     private final StateMachine store;
+    private final Executor background;
     private final Bell applierBell;
     private final Consumer<WrittenSnapshot> written;
 
@@ -61,6 +63,7 @@ final class SnapshotStage implements Stage {
             long leftBytesMin,
             Inbox<SnapshotTask> tasks,
             StateMachine store,
+            Executor background,
             Bell applierBell,
             Consumer<WrittenSnapshot> written) {
         this.disk = disk;
@@ -70,6 +73,7 @@ final class SnapshotStage implements Stage {
         this.leftBytesMin = leftBytesMin;
         this.tasks = tasks;
         this.store = store;
+        this.background = background;
         this.applierBell = applierBell;
         this.written = written;
     }
@@ -210,7 +214,11 @@ final class SnapshotStage implements Stage {
     }
 
     private void load() throws IOException {
-        SnapshotHeader header = Snapshots.readInstalled(disk, folder, new Loading());
+        StoreFilling filling = new StoreFilling(
+                store,
+                background,
+                () -> new JournalFailure("The leader's snapshot can't be loaded: " + Heap.tooSmall(), null));
+        SnapshotHeader header = Snapshots.readInstalled(disk, folder, new Loading(filling));
         if (header.last().index() < loading.last().index()) {
             throw new JournalFailure(
                     folder + ": the snapshot ends at " + header.last() + ", one at " + loading.last()
@@ -218,12 +226,13 @@ final class SnapshotStage implements Stage {
                     null);
         }
         loading = null;
-        store.finishLoad(header.last().index());
+        filling.finishLoad(header.last().index());
+        filling.finish();
         applierBell.ring();
     }
 
     /** Fills the state machine. */
-    private final class Loading implements SnapshotVisitor {
+    private record Loading(StoreFilling filling) implements SnapshotVisitor {
         @Override
         public void begin(SnapshotHeader header) {
             // The applier has cleared the state already.
@@ -236,10 +245,7 @@ final class SnapshotStage implements Stage {
 
         @Override
         public void value(byte[] keyValue) {
-            store.load(keyValue);
-            if (store.isOverfull()) {
-                throw new JournalFailure("The leader's snapshot can't be loaded: " + Heap.tooSmall(), null);
-            }
+            filling.load(keyValue);
         }
     }
 }

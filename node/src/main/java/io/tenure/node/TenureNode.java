@@ -8,7 +8,6 @@ import io.tenure.net.Network;
 import io.tenure.node.settings.Settings;
 import io.tenure.node.settings.SettingsException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,6 +36,7 @@ public final class TenureNode implements NodeProcess {
     private final Settings settings;
     private final Clock clock = System::nanoTime;
     private final ExecutorService resolver;
+    private final ExecutorService background = prestarted(1, "tenure-background");
 
     /** Opens, repairs and closes runs, one thing at a time; takes nothing more once it is shut down. */
     private final ExecutorService runner = new ThreadPoolExecutor(
@@ -67,7 +67,7 @@ public final class TenureNode implements NodeProcess {
 
     private TenureNode(Settings settings) {
         this.settings = settings;
-        this.resolver = resolver(Math.max(1, settings.peerIds().size()));
+        this.resolver = prestarted(Math.max(1, settings.peerIds().size()), "tenure-resolver");
         this.network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver);
     }
 
@@ -82,14 +82,11 @@ public final class TenureNode implements NodeProcess {
     public static TenureNode start(Settings settings) {
         TenureNode node = new TenureNode(settings);
         try {
-            CompletableFuture.runAsync(node::begin, node.runner).join();
+            Pipeline.await(CompletableFuture.runAsync(node::begin, node.runner));
             return node;
-        } catch (CompletionException e) {
+        } catch (RuntimeException | Error e) {
             node.close();
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            throw e;
         }
     }
 
@@ -108,7 +105,7 @@ public final class TenureNode implements NodeProcess {
     /** The run that comes now. */
     private NodeRun next() {
         attemptSinceNanos = clock.nanoTime();
-        run = new NodeRun(settings, clock, network, this::fail);
+        run = new NodeRun(settings, clock, network, background, this::fail);
         return run;
     }
 
@@ -213,6 +210,7 @@ public final class TenureNode implements NodeProcess {
             runner.shutdown();
             network.close();
             resolver.shutdown();
+            background.shutdown();
             stopped.countDown();
         }
     }
@@ -223,15 +221,10 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    /** Has a thread for each peer from the start: later there may be none to be had, and a link would wait for its address for ever. */
-    private static ExecutorService resolver(int threads) {
+    /** Has its threads from the start: later there may be none to be had, and a link would wait for its address for ever. */
+    private static ExecutorService prestarted(int threads, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> daemon(task, "tenure-resolver"));
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
         pool.prestartAllCoreThreads();
         return pool;
     }

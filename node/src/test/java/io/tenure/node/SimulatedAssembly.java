@@ -35,7 +35,8 @@ public final class SimulatedAssembly {
      */
     public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory) {
         Seams seams(Disk disk, Clock clock, RandomGenerator random, Links links, Consumer<Runnable> afterDisk) {
-            return new Seams(disk, clock, random, leaseMillisMax, sentMax, links::connect, memory, afterDisk);
+            return new Seams(
+                    disk, clock, random, leaseMillisMax, sentMax, links::connect, memory, afterDisk, Runnable::run);
         }
     }
 

@@ -49,6 +49,7 @@ final class SnapshotStageTest {
                 LEFT_BYTES_MIN,
                 tasks,
                 new StateMachine(),
+                Runnable::run,
                 new Bell(),
                 written::add);
     }

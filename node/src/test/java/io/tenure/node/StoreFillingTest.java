@@ -1,0 +1,47 @@
+package io.tenure.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.entry.KeyValue;
+import io.tenure.store.MemoryBounds;
+import io.tenure.store.StateMachine;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** With a thread of its own, which the simulator does not have. */
+final class StoreFillingTest {
+    private final ExecutorService background = Executors.newSingleThreadExecutor();
+
+    @AfterEach
+    void end() {
+        background.shutdown();
+    }
+
+    private void load(StateMachine store, int keys) {
+        store.startLoad();
+        StoreFilling filling = new StoreFilling(store, background, () -> new IllegalStateException("overfull"));
+        IntStream.range(0, keys).forEach(key -> filling.load(KeyValue.of("k" + key, "v".repeat(100) + key)));
+        filling.finishLoad(7);
+        filling.finish();
+    }
+
+    @Test
+    void allIsThereInTheEnd() {
+        StateMachine store = new StateMachine();
+        load(store, 30_000);
+        assertThat(store.appliedIndex()).isEqualTo(7);
+        assertThat(IntStream.range(0, 30_000))
+                .allMatch(key -> store.get("k" + key).equals("v".repeat(100) + key));
+    }
+
+    @Test
+    void tooMuchInTheLastBatchIsToldAndNeverShown() {
+        StateMachine store = new StateMachine(new MemoryBounds(10_000, 16_000, 0));
+        assertThatThrownBy(() -> load(store, 300)).hasMessage("overfull");
+        assertThat(store.appliedIndex()).isNegative();
+    }
+}
