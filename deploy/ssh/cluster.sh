@@ -55,7 +55,7 @@ profile=geo
 bind=""
 settings=""
 # Not every system has huge pages to ask for.
-jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+ExitOnOutOfMemoryError"
+jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError $short_pauses"
 jvm_given=no
 runner=auto
 dir=tenure
@@ -168,7 +168,7 @@ jvm_of() { # INDEX
   if [ "$jvm_given" = yes ] || [ "$count" -eq 1 ]; then
     printf '%s\n' "$jvm"
   else
-    printf '%s\n' "-XX:InitialRAMPercentage=$((count > 10 ? 1 : 10 / count)) -XX:MaxRAMPercentage=$((40 / count)) -XX:+ExitOnOutOfMemoryError"
+    printf '%s\n' "-XX:InitialRAMPercentage=$((count > 10 ? 1 : 10 / count)) -XX:MaxRAMPercentage=$((40 / count)) -XX:+ExitOnOutOfMemoryError $short_pauses"
   fi
 }
 

@@ -1,19 +1,28 @@
 package io.tenure.bench.process;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Heap and collector of node processes. */
 public final class JvmOptions {
-    /** For nodes that hold little and share a machine with others, as in tests. */
+    /** For nodes that hold little and share a machine with others. */
     public static final List<String> SMALL = List.of("-XX:+UseSerialGC", "-Xmx128m");
 
-    /** A heap of one size, touched beforehand, in huge pages where there are any. */
+    /** For those of tests: they end before the second compiler has earned the processor time that it takes. */
+    public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-Xmx128m", "-XX:TieredStopAtLevel=1");
+
+    /** With these G1 has little to copy in a pause, however much a node holds. */
+    static final String SHORT_PAUSES =
+            "-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10";
+
+    /** A heap of one size, touched beforehand, in huge pages where there are any; G1 on a single core, too, unless another collector is asked for. */
     private static final List<String> ALONE = List.of(
             "-XX:InitialRAMPercentage=40",
             "-XX:MaxRAMPercentage=40",
             "-XX:+AlwaysPreTouch",
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:+UseTransparentHugePages",
+            "-XX:+AlwaysActAsServerClassMachine",
             "-XX:+ExitOnOutOfMemoryError");
 
     private static final int INITIAL_PERCENT = 10;
@@ -28,7 +37,8 @@ public final class JvmOptions {
      * @param nodes on this machine
      */
     public static List<String> deployed(int nodes) {
-        return nodes == 1 ? ALONE : sharing(nodes);
+        List<String> heap = nodes == 1 ? ALONE : sharing(nodes);
+        return Stream.concat(heap.stream(), split(SHORT_PAUSES).stream()).toList();
     }
 
     private static List<String> sharing(int nodes) {

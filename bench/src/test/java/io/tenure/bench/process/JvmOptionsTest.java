@@ -4,19 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.readme.Readme;
 import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class JvmOptionsTest {
     @Test
     void aNodeAloneHasThoseOfItsDeployment() throws Exception {
-        assertThat(Files.readAllLines(Readme.ROOT.resolve("deploy/ssh/cluster.sh")))
-                .contains("jvm=\"" + String.join(" ", JvmOptions.deployed(1)) + "\"");
+        String options = String.join(" ", JvmOptions.deployed(1));
+        assertThat(lines("deploy/local/common.sh")).contains("short_pauses=\"" + JvmOptions.SHORT_PAUSES + "\"");
+        assertThat(lines("deploy/ssh/cluster.sh"))
+                .contains("jvm=\"" + options.replace(JvmOptions.SHORT_PAUSES, "$short_pauses") + "\"");
+        assertThat(lines("deploy/docker/Dockerfile")).contains("ENV TENURE_JVM=\"" + options + "\"");
+        assertThat(lines("deploy/systemd/tenure@.service")).contains("Environment=\"TENURE_JVM=" + options + "\"");
     }
 
     @Test
-    void nodesOfOneMachineShareItsMemory() {
-        assertThat(JvmOptions.deployed(3))
-                .containsExactly(
-                        "-XX:InitialRAMPercentage=3", "-XX:MaxRAMPercentage=13", "-XX:+ExitOnOutOfMemoryError");
+    void nodesOfOneMachineShareItsMemory() throws Exception {
+        String options = String.join(" ", JvmOptions.deployed(3));
+        assertThat(options)
+                .isEqualTo("-XX:InitialRAMPercentage=3 -XX:MaxRAMPercentage=13 -XX:+ExitOnOutOfMemoryError "
+                        + JvmOptions.SHORT_PAUSES);
+        assertThat(lines("deploy/docker/compose.yaml")).contains("      TENURE_JVM: \"" + options + "\"");
+    }
+
+    private static List<String> lines(String file) throws Exception {
+        return Files.readAllLines(Readme.ROOT.resolve(file));
     }
 }
