@@ -4,6 +4,8 @@ import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.CollectorPauses;
 import io.tenure.bench.process.Footprint;
+import io.tenure.bench.process.HeapAllocation;
+import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -27,14 +30,17 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Starts a cluster of processes of its own, with heaps that fit the data, and fills it at full speed. Then overwrites"
-                    + " at a steady pace, and tells of elections, pauses of the garbage collectors, the longest write, and what"
-                    + " snapshots do to latency. Measures how long a restart takes, and how long a wiped node takes to come"
-                    + " back.",
+                    + " at a steady pace, with values of half to one and a half times the size, and tells of elections, pauses of"
+                    + " the garbage collectors, the longest writes, and what snapshots do to latency. Measures the memory of a key,"
+                    + " how long a restart takes, and how long a wiped node takes to come back.",
             "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th percentile by more than"
                     + " 50 ms."
         })
 final class BigDataCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofMinutes(30);
+    /** A node that cleans lets go of a slab far more often. */
+    private static final Duration CLEANING_STEP = Duration.ofMillis(500);
+
     private static final int CLIENTS = 4;
     private static final int OUTSTANDING = 40_000;
     private static final int OUTSTANDING_OF_FILLING = 256;
@@ -44,12 +50,12 @@ final class BigDataCommand implements Callable<Integer> {
     private static final double RAISE_MILLIS_MAX = 50;
     private static final long MIB = 1 << 20;
     private static final String KEY_PREFIX = "key-";
-    private static final int KEY_BYTES_MAX = KEY_PREFIX.length() + 10;
-    /** What a node keeps of a key beside it and its value, and the share of a heap that is for data. */
+    private static final int KEY_BYTES = 16;
+    /** What a node keeps of a key beside it and its value, and the share of a heap that is for data: what is overwritten during a snapshot needs room, too. */
     private static final int BESIDE_BYTES = 20;
 
     private static final double SLACK = 1.2;
-    private static final double DATA_SHARE = 0.6;
+    private static final double DATA_SHARE = 0.5;
     private static final int HEAP_MIB_MIN = 512;
     /** What a node sets aside for its log and its sessions, whatever it holds. */
     private static final int WINDOW_MIB = 128;
@@ -83,7 +89,10 @@ final class BigDataCommand implements Callable<Integer> {
             description = "writes per second while a wiped node comes back (${DEFAULT-VALUE})")
     private double wipedRate = 5000;
 
-    @Option(names = "--log", paramLabel = "MIB", description = "text of log for the restart (${DEFAULT-VALUE})")
+    @Option(
+            names = "--log",
+            paramLabel = "MIB",
+            description = "text of log for the restart, at least (${DEFAULT-VALUE})")
     private long logMib = 256;
 
     @Override
@@ -104,9 +113,12 @@ final class BigDataCommand implements Callable<Integer> {
             processes.awaitLeader(PATIENCE);
             for (int i = 0; i < CLIENTS; i++) {
                 targets.add(TenureTarget.connect(processes.addresses()));
+                // To connect and to get a session is no part of a write that is timed.
+                targets.get(i).set(KEY_PREFIX, "").join();
             }
-            isGood = fill(processes, targets, pauses);
-            isGood &= overwrite(processes, targets, pauses);
+            isGood = fill(processes, targets, pauses, clusterPlan.folder());
+            isGood &= overwrite(processes, targets, pauses, clusterPlan.folder());
+            measureMemory(processes);
             measureRestart(processes, targets);
             measureWiped(processes, targets);
             for (int id : processes.ids()) {
@@ -123,28 +135,41 @@ final class BigDataCommand implements Callable<Integer> {
         return isGood ? 0 : 1;
     }
 
-    /** A heap of one size, as on a machine of the node's own. */
+    /** As on a machine of the node's own, with a heap that fits the data. */
     private List<String> jvmOptions() {
-        double dataMib = SLACK * keys * (KEY_BYTES_MAX + valueBytes + BESIDE_BYTES) / MIB;
+        double dataMib = SLACK * keys * (KEY_BYTES + valueBytes + BESIDE_BYTES) / MIB;
         long heapMib = Math.max(HEAP_MIB_MIN, Math.round(dataMib / DATA_SHARE) + WINDOW_MIB);
-        return List.of(
-                "-XX:+UseG1GC",
-                "-Xms" + heapMib + "m",
-                "-Xmx" + heapMib + "m",
-                "-XX:+AlwaysPreTouch",
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+UseTransparentHugePages");
+        List<String> options = new ArrayList<>(JvmOptions.deployed(1));
+        options.addAll(List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m"));
+        return options;
     }
 
     private LoadPlan plan(int outstanding, double opsPerSecond) {
-        return new LoadPlan(Workload.SET, outstanding, opsPerSecond, keys, KEY_PREFIX, valueBytes, false);
+        return plan(outstanding, opsPerSecond, valueBytes);
     }
 
-    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses)
+    private LoadPlan plan(int outstanding, double opsPerSecond, int valueLength) {
+        return new LoadPlan(
+                Workload.SET,
+                outstanding,
+                opsPerSecond,
+                keys,
+                KeyDistribution.UNIFORM,
+                KEY_PREFIX,
+                KEY_BYTES,
+                valueLength,
+                false);
+    }
+
+    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
             throws IOException, InterruptedException {
         long termBefore = processes.awaitLeader(PATIENCE).term();
         long begin = System.nanoTime();
-        Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets);
+        List<String> slowest;
+        try (SlowWrites slow = new SlowWrites(folder)) {
+            Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets, invoke -> slow.ended(invoke, System.nanoTime()));
+            slowest = slow.report();
+        }
         double took = secondsSince(begin);
         if (rate == 0) {
             rate = keys / took / 2;
@@ -158,20 +183,26 @@ final class BigDataCommand implements Callable<Integer> {
                 keys / took,
                 elections,
                 pauses.longestMillis());
+        slowest.forEach(System.out::println);
         return elections == 0;
     }
 
     /** Writes at a steady pace, while snapshots come and go. */
-    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses)
+    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
             throws IOException, InterruptedException {
         List<Path> folders = processes.ids().stream().map(processes::dataFolder).toList();
         long termBefore = processes.awaitLeader(PATIENCE).term();
-        try (SnapshotWatch watch = new SnapshotWatch(folders)) {
-            Load load = new Load(
-                    plan(OUTSTANDING, rate),
-                    targets,
-                    new Latencies(),
-                    operation -> watch.ended(operation.invoke(), operation.returned()));
+        int spread = valueBytes / 2;
+        List<VaryingSizes> varying = targets.stream()
+                .map(target -> new VaryingSizes(target, valueBytes - spread))
+                .toList();
+        try (SnapshotWatch watch = new SnapshotWatch(folders);
+                SlowWrites slow = new SlowWrites(folder)) {
+            Load load = new Load(plan(OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
+                long returned = Math.min(operation.returned(), System.nanoTime());
+                watch.ended(operation.invoke(), returned);
+                slow.ended(operation.invoke(), returned);
+            });
             long begin = System.nanoTime();
             load.start();
             Await.pause(Duration.ofSeconds(seconds));
@@ -192,6 +223,7 @@ final class BigDataCommand implements Callable<Integer> {
                     load.unknown());
             print("without a snapshot", watch.otherwise());
             print("during a snapshot", watch.during());
+            slow.report().forEach(System.out::println);
             return elections == 0 && load.errors() + load.unknown() == 0 && isLittle(watch);
         }
     }
@@ -228,23 +260,55 @@ final class BigDataCommand implements Callable<Integer> {
         return latencies.getValueAtPercentile(99) / 1e6;
     }
 
-    private void measureRestart(ProcessCluster processes, List<TenureTarget> targets)
+    /** Of a follower, which a full collection may stop, once its snapshot is written and what that kept is cleaned. */
+    private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
+        int follower = follower(processes);
+        Path written = processes.dataFolder(follower).resolve("snapshot.tmp");
+        AtomicLong held = new AtomicLong();
+        Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
+        long before;
+        do {
+            before = held.get();
+            Await.pause(CLEANING_STEP);
+            processes.report(follower).ifPresent(status -> held.set(status.getNumbersOrDefault("heldBytes", 0)));
+        } while (held.get() != before);
+        try (HeapAllocation heap = HeapAllocation.of(processes.pid(follower))
+                .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node counts its table%n",
+                    KEY_BYTES + valueBytes,
+                    (double) heap.livingBytes() / keys,
+                    (double) held.get() / keys);
+        }
+    }
+
+    private static int follower(ProcessCluster processes) throws InterruptedException {
+        return (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
+    }
+
+    /** Has a node's log grow to the size that is asked for. */
+    private void growLog(ProcessCluster processes, List<TenureTarget> targets, int node)
             throws IOException, InterruptedException {
         processes.changeSettings(SETTINGS_WITHOUT_COMPACTION);
-        for (int id : processes.ids()) {
-            processes.terminate(id);
-            processes.start(id);
-            processes.awaitCaughtUp(id, PATIENCE);
-        }
-        int follower =
-                (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
-        Path folder = processes.dataFolder(follower);
+        processes.terminate(node);
+        processes.start(node);
+        processes.awaitCaughtUp(node, PATIENCE);
         Load load = new Load(plan(OUTSTANDING_OF_FILLING, 0), targets, new Latencies(), operation -> {});
         load.start();
-        while (Footprint.logTextBytes(folder) < logMib * MIB) {
+        while (Footprint.logTextBytes(processes.dataFolder(node)) < logMib * MIB) {
             Await.pause(Duration.ofMillis(100));
         }
         load.stop(PATIENCE);
+    }
+
+    private void measureRestart(ProcessCluster processes, List<TenureTarget> targets)
+            throws IOException, InterruptedException {
+        int follower = follower(processes);
+        Path folder = processes.dataFolder(follower);
+        if (Footprint.logTextBytes(folder) < logMib * MIB) {
+            growLog(processes, targets, follower);
+        }
         processes.awaitEqual(PATIENCE);
         processes.terminate(follower);
         long begin = System.nanoTime();
@@ -269,8 +333,7 @@ final class BigDataCommand implements Callable<Integer> {
 
     private void measureWiped(ProcessCluster processes, List<TenureTarget> targets)
             throws IOException, InterruptedException {
-        int follower =
-                (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
+        int follower = follower(processes);
         Load load = new Load(plan(OUTSTANDING, wipedRate), targets, new Latencies(), operation -> {});
         load.start();
         processes.kill(follower);

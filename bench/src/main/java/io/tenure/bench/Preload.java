@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 
 /** Gives each key of a plan a value, so that reads find something. */
 public final class Preload {
@@ -18,17 +19,24 @@ public final class Preload {
      * @throws CompletionException with the first failure
      */
     public static void run(LoadPlan plan, List<? extends Target> targets) throws InterruptedException {
+        run(plan, targets, invokeNanos -> {});
+    }
+
+    /** The same; at the end of each write {@code ended} is told when it began, on any thread. */
+    static void run(LoadPlan plan, List<? extends Target> targets, LongConsumer ended) throws InterruptedException {
         Keys keys = new Keys(plan);
         Values values = new Values("preload", plan);
         Semaphore permits = new Semaphore(OUTSTANDING);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < plan.keys() && failure.get() == null; i++) {
             permits.acquire();
+            long invokeNanos = System.nanoTime();
             CompletableFuture<?> written = targets.get(i % targets.size()).set(keys.name(i), values.next());
             var unused = written.whenComplete((answer, error) -> {
                 if (error != null) {
                     failure.compareAndSet(null, error);
                 }
+                ended.accept(invokeNanos);
                 permits.release();
             });
         }

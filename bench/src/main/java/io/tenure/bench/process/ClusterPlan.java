@@ -29,9 +29,9 @@ public record ClusterPlan(int nodes, Path nodeJar, Path folder, List<String> set
         jvmOptions = List.copyOf(jvmOptions);
     }
 
-    /** With a timing profile, small heaps, and nothing else said. */
+    /** For a test: with a timing profile, small heaps, and nothing else said. */
     public static ClusterPlan of(int nodes, Path nodeJar, Path folder, String profile) {
-        return new ClusterPlan(nodes, nodeJar, folder, List.of("profile: " + profile), JvmOptions.SMALL);
+        return new ClusterPlan(nodes, nodeJar, folder, List.of("profile: " + profile), JvmOptions.SHORT_LIVED);
     }
 
     /** The same with one more option. */

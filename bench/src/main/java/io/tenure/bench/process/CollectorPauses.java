@@ -22,8 +22,10 @@ public final class CollectorPauses {
 
     /** The cluster with JVMs that write such files. */
     public static ClusterPlan noted(ClusterPlan plan) {
-        return plan.withJvmOption(
-                "-Xlog:gc:file=" + plan.folder().toAbsolutePath().resolve(FILE + "%p.log"));
+        // Else a pause would last until a busy disk has taken its line.
+        return plan.withJvmOption("-Xlog:async")
+                .withJvmOption(
+                        "-Xlog:gc,gc+cpu:file=" + plan.folder().toAbsolutePath().resolve(FILE + "%p.log"));
     }
 
     /** The longest so far, in milliseconds; 0 if there was none. */

@@ -5,6 +5,7 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -57,6 +58,14 @@ public final class HeapAllocation implements AutoCloseable {
         } catch (UndeclaredThrowableException e) {
             throw new IOException("a JVM does not tell what it allocates: " + e.getCause(), e);
         }
+    }
+
+    /** Has all garbage collected, which stops the JVM for a while; the bytes of its heap that are in use then. */
+    public long livingBytes() throws IOException {
+        MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(
+                connector.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
     }
 
     @Override

@@ -309,7 +309,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a node has committed what the leader has by now.
+     * Waits until a node has applied what the leader has committed by now.
      *
      * @throws IllegalStateException if it takes too long, or the node ends
      */
@@ -324,7 +324,7 @@ public final class ProcessCluster implements AutoCloseable {
                         throw new IllegalStateException("node " + id + " has ended. " + describe());
                     }
                     return report(id)
-                            .filter(report -> report.getCommitIndex() >= target.getCommitIndex())
+                            .filter(report -> report.getAppliedIndex() >= target.getCommitIndex())
                             .orElse(null);
                 },
                 () -> "node " + id + " at index " + target.getCommitIndex() + ". " + describe());

@@ -1,0 +1,31 @@
+package io.tenure.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its times mean nothing. */
+final class BigDataIT {
+    @Test
+    void nodesAreFilledOverwrittenRestartedAndWiped(@TempDir Path scratch) throws Exception {
+        String command =
+                "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar bigdata --keys 40000 --value-size 2000"
+                        + " --seconds 2 --rate 1000 --wiped-rate 100 --log 1 --profile geo"
+                        + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data "
+                        + scratch.resolve("data");
+        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output())
+                .containsPattern("40000 keys written .*; 0 elections, longest pause of a collector [1-9]\\d* ms")
+                .containsPattern("longest write [1-9]\\d* ms")
+                .contains("; 0 writes failed, 0 of unknown outcome")
+                .containsPattern("memory for 2016 bytes .*, 2\\d{3}\\.\\d as the node counts")
+                .containsPattern("restart with a snapshot of [1-9]\\d* MiB")
+                .contains("a wiped node has caught up");
+    }
+}

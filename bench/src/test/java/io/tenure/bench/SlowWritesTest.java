@@ -1,0 +1,28 @@
+package io.tenure.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SlowWritesTest {
+    private static final long MILLI = 1_000_000;
+
+    @Test
+    void onlyForcesOfTheSameTimeExcuseAWrite(@TempDir Path folder) throws Exception {
+        try (SlowWrites slow = new SlowWrites(folder)) {
+            long later = System.nanoTime() + 3_600_000 * MILLI;
+            slow.forced(later - 900 * MILLI, later - 500 * MILLI);
+            slow.forced(later - 50 * MILLI, later + 120 * MILLI);
+            slow.ended(later, later + 300 * MILLI);
+            slow.ended(later, later + 260 * MILLI);
+            slow.ended(later + 5000 * MILLI, later + 5200 * MILLI);
+            assertThat(slow.report())
+                    .satisfiesExactly(
+                            line -> assertThat(line).endsWith("longest write 300 ms"),
+                            line -> assertThat(line).contains("a write of 300 ms; for 120 of them"));
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+}
