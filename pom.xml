@@ -98,6 +98,8 @@
     </test.opens>
     <!-- Flags that only some JDKs know; see the profiles. -->
     <test.jdk.flags/>
+    <!-- Most tests end before the second compiler has earned the processor time that it takes. -->
+    <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
 
     <!-- Switches; the profiles `fast` and `lint-skip` turn them. -->
     <shade.skip>false</shade.skip>
@@ -455,7 +457,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <argLine>-XX:+UseParallelGC -XX:InitialRAMPercentage=12 -XX:NewRatio=1 ${test.opens} ${test.jdk.flags}</argLine>
+            <argLine>-XX:+UseParallelGC ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+            <!-- One computes while the other waits for a timer or a process. -->
+            <forkCount>2</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>

@@ -289,9 +289,9 @@ on_google_cloud() {
   gcp_cluster check --dry-run > /dev/null # options that contradict each other, before anything is made
   trap offer_to_delete EXIT
   gcp_cluster make
-  gcp_cluster deploy --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
   inventory="$state/inventory"
   read_hosts
+  gcp_cluster deploy --profile geo ${deploy_options[@]+"${deploy_options[@]}"}
   copy_bench
   measure
   remove_bench

@@ -15,6 +15,8 @@
 
   <properties>
     <main.class>io.tenure.node.Main</main.class>
+    <!-- The simulator needs the second compiler, and room for whole worlds to die young. -->
+    <test.jvm>-XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm>
   </properties>
 
   <dependencies>

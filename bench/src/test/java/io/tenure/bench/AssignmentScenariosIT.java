@@ -31,7 +31,7 @@ final class AssignmentScenariosIT {
                 ClusterPlan.nodeJarOfThisBuild(),
                 folder,
                 Timing.SHORT.settings(),
-                JvmOptions.SMALL));
+                JvmOptions.SHORT_LIVED));
         scenarios = new AssignmentScenarios(cluster, Timing.SHORT);
     }
 

@@ -6,11 +6,13 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small scopes, explored to the end; and that what makes states equal is sound. */
+@Tag("slow")
 class ExplorerTest {
     private static final long NANOS_MAX = 600_000_000_000L;
 

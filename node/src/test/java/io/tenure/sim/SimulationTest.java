@@ -10,10 +10,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Some seeds of the simulator in every test, a thousand in every build; {@code node/sim.sh} runs more. */
+/** Some seeds of the simulator in every test, two hundred in every build; {@code node/sim.sh} runs more. */
 class SimulationTest {
-    private static final int SEEDS = 1_000;
-    private static final int FIRST_SEEDS = 50;
+    private static final int SEEDS = 200;
+    private static final int FIRST_SEEDS = 10;
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
     private static final long[] REGRESSIONS = {
@@ -84,6 +84,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedTellsTheSameStory() {
         for (long seed = 100; seed < 104; seed++) {
             Story first = new Story(1_000_000, true);

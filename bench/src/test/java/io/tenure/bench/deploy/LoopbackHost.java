@@ -37,6 +37,11 @@ final class LoopbackHost implements AutoCloseable {
         Files.writeString(folder.resolve("port"), port + "\n");
         Files.writeString(folder.resolve("address"), "127.0.0.1\n");
         Files.writeString(authorizedKeys(), "");
+        // Three hosts share this machine's cores, and none of their JVMs lives until the second compiler has paid off.
+        provide(
+                "java",
+                "exec '" + Path.of(System.getProperty("java.home"), "bin", "java")
+                        + "' -XX:TieredStopAtLevel=1 \"$@\"");
     }
 
     /** Whether this machine has what it takes. */
@@ -93,8 +98,7 @@ final class LoopbackHost implements AutoCloseable {
         if (made.exitCode() != 0) {
             throw new IOException(made.output());
         }
-        String path = folder.resolve("bin") + ":" + Path.of(System.getProperty("java.home"), "bin") + ":"
-                + System.getenv("PATH");
+        String path = folder.resolve("bin") + ":" + System.getenv("PATH");
         Path config = Files.writeString(
                 folder.resolve("sshd_config"),
                 String.join(
@@ -109,8 +113,11 @@ final class LoopbackHost implements AutoCloseable {
                         "PasswordAuthentication no",
                         "KbdInteractiveAuthentication no",
                         "PermitRootLogin prohibit-password",
-                        "ForceCommand cd " + home() + " && HOME=" + home() + " exec bash -c \"$SSH_ORIGINAL_COMMAND\"",
-                        "SetEnv PATH=" + path + " TENURE_PREFIX=" + root(),
+                        // The default costs ten times as much, and a test connects hundreds of times.
+                        "KexAlgorithms curve25519-sha256",
+                        "ForceCommand cd " + home() + " && exec bash -c \"$SSH_ORIGINAL_COMMAND\"",
+                        // Else each login would run the .bashrc of whoever runs the tests.
+                        "SetEnv HOME=" + home() + " PATH=" + path + " TENURE_PREFIX=" + root(),
                         ""));
         String program = SSHD.stream()
                 .filter(each -> Files.isExecutable(Path.of(each)))

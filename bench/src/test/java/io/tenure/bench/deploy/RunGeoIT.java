@@ -46,7 +46,7 @@ final class RunGeoIT {
         Shell run = Shell.run(
                 scratch,
                 out,
-                Map.of("repo", Readme.ROOT.toString()),
+                Map.of("repo", Readme.ROOT.toString(), "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"),
                 java.util.List.of(
                         "bash",
                         "-c",
@@ -133,7 +133,9 @@ final class RunGeoIT {
 
         Shell failed = hosts.run(run + " --delete --leader nowhere", environment);
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.output()).contains("there is no host in region nowhere");
+        assertThat(failed.output())
+                .contains("there is no host in region nowhere")
+                .doesNotContain("copying");
         assertThat(scratch.resolve("things"))
                 .as("nothing that costs money is left after a failure")
                 .isEmptyFile();

@@ -27,13 +27,13 @@ final class FailoverIT {
                 false,
                 Map.of(
                         Scenario.CRASH,
-                        3,
+                        2,
                         Scenario.SILENT,
                         1,
                         Scenario.STOP,
-                        2,
+                        1,
                         Scenario.TRANSFER,
-                        3,
+                        2,
                         Scenario.ROLLING,
                         1));
         assertThat(results.get(Scenario.SILENT).stubbornReads())

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -29,6 +30,7 @@ final class BenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void everyBenchmarkRuns() throws Exception {
         assumeTrue(Folders.wrongWithDisk(DISK, "").isEmpty(), "the build's folder is on no disk");
         ChainedOptionsBuilder options = new OptionsBuilder()

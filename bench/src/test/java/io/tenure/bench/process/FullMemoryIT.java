@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real processes with small heaps are given more than these hold: they refuse it, go on, and can be started again. */
 final class FullMemoryIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final List<String> HEAP = List.of("-XX:+UseSerialGC", "-Xmx64m");
+    private static final List<String> HEAP = List.of("-XX:+UseSerialGC", "-Xmx64m", "-XX:TieredStopAtLevel=1");
     private static final int VALUES = 112;
     private static final String VALUE = "x".repeat(1000 << 10);
 

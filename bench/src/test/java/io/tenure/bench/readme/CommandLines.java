@@ -79,6 +79,9 @@ final class CommandLines {
         }
         if (!helps.containsKey(command)) {
             List<String> question = new ArrayList<>(command);
+            if (command.get(0).equals("java")) {
+                question.add(1, "-XX:TieredStopAtLevel=1");
+            }
             question.add("--help");
             helps.put(command, Shell.run(Readme.ROOT, scratch, question).output());
         }
