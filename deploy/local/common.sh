@@ -70,10 +70,6 @@ asks_for_collector() { # OPTION...
   return 1
 }
 
-# With these G1 has little to copy in a pause, however much a node holds (docs/operations.md).
-# shellcheck disable=SC2034 # for those who start nodes
-short_pauses="-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10"
-
 # Options for the JVM of a command that is soon done, in kv_jvm.
 set_kv_jvm() {
   kv_jvm=(-XX:TieredStopAtLevel=1 -Xmx64m)

@@ -54,6 +54,8 @@ cluster_id=tenure
 profile=geo
 bind=""
 settings=""
+# With these G1 has little to copy in a pause, however much a node holds (docs/operations.md).
+short_pauses="-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10"
 # Not every system has huge pages to ask for.
 jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError $short_pauses"
 jvm_given=no

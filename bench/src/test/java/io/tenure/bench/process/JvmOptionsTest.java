@@ -11,7 +11,7 @@ final class JvmOptionsTest {
     @Test
     void aNodeAloneHasThoseOfItsDeployment() throws Exception {
         String options = String.join(" ", JvmOptions.deployed(1));
-        assertThat(lines("deploy/local/common.sh")).contains("short_pauses=\"" + JvmOptions.SHORT_PAUSES + "\"");
+        assertThat(lines("deploy/ssh/cluster.sh")).contains("short_pauses=\"" + JvmOptions.SHORT_PAUSES + "\"");
         assertThat(lines("deploy/ssh/cluster.sh"))
                 .contains("jvm=\"" + options.replace(JvmOptions.SHORT_PAUSES, "$short_pauses") + "\"");
         assertThat(lines("deploy/docker/Dockerfile")).contains("ENV TENURE_JVM=\"" + options + "\"");
