@@ -19,12 +19,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The snapshot files of an open journal: {@code snapshot.txt}, which counts; {@code snapshot.tmp}, which a
  * {@link SnapshotWriter} fills; {@code snapshot.in}, which comes from a peer.
  */
 public final class SnapshotFiles implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotFiles.class);
+
     /** Bytes of a peer's snapshot that may wait for one force. */
     private static final int FORCE_BYTES = 4 << 20;
 
@@ -104,6 +108,11 @@ public final class SnapshotFiles implements AutoCloseable {
                 check = new IncomingCheck(disk, folder.incomingSnapshot());
                 incomingLast = last;
                 incomingTotalBytes = totalBytes;
+                LOGGER.info(
+                        "receiving a snapshot of {} KiB, up to entry {}, in {}",
+                        totalBytes >> 10,
+                        last.index(),
+                        folder.incomingSnapshot());
             }
             writePiece(offset, bytes);
         } catch (DiskFullException e) {
@@ -160,6 +169,7 @@ public final class SnapshotFiles implements AutoCloseable {
     public void install() throws IOException {
         folder.rename(folder.incomingSnapshot(), folder.snapshot());
         current = verified();
+        LOGGER.info("the snapshot up to entry {} is received and good", current.index());
         forgetIncoming();
         endOldSendings();
     }
