@@ -61,6 +61,7 @@ class FuzzTest {
     @DisabledIfSystemProperty(named = "fuzz.minutes", matches = ".*")
     void shortRunFindsNothing(@TempDir Path folder) throws Exception {
         String found = new FuzzerRun(null, folder)
+                .briefly()
                 .run(List.of("-max_total_time=" + SHORT_RUN_SECONDS, "-print_final_stats=1"), line -> {});
 
         assertThat(found).isEmpty();

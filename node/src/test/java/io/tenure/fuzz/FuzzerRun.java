@@ -29,6 +29,7 @@ final class FuzzerRun {
 
     private final FuzzTarget target;
     private final Path folder;
+    private boolean isShort;
     private final List<String> lines = new ArrayList<>();
 
     /**
@@ -40,6 +41,12 @@ final class FuzzerRun {
     FuzzerRun(FuzzTarget target, Path folder) {
         this.target = target;
         this.folder = folder;
+    }
+
+    /** For a run that ends before the second compiler has earned its time. */
+    FuzzerRun briefly() {
+        isShort = true;
+        return this;
     }
 
     /**
@@ -96,6 +103,9 @@ final class FuzzerRun {
             }
         }
         command.addAll(List.of(HEAP, "-XX:+UseSerialGC", "-Dtest.log=OFF"));
+        if (isShort) {
+            command.add("-XX:TieredStopAtLevel=1");
+        }
         if (target != null) {
             command.add("-D" + FuzzerEntry.TARGET + "=" + target.label());
         }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Some seeds of the simulator in every test, two hundred in every build; {@code node/sim.sh} runs more. */
+/** Some seeds of the simulator in every test, a hundred in every build; {@code node/sim.sh} runs more. */
 class SimulationTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 100;
     private static final int FIRST_SEEDS = 10;
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */

@@ -12,15 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What only shows in a process of its own. */
 @Timeout(120)
-@Tag("slow")
-class ClientProcessTest {
+class ClientProcessIT {
     /** As name services have it, who don't tell letters of one case from the others. */
     private static final String HOST = IntStream.range(0, 16)
             .mapToObj(variant -> Names.spelled("node", variant))
