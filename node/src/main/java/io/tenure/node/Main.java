@@ -123,8 +123,9 @@ final class Main implements Callable<Integer> {
     private void run(Settings settings) throws InterruptedException, RanException {
         logFrom(settings.logLevel());
         LOG.info("tenure {} starts with {}, {}", versionText(), conf, settings.timingSummary());
-        Rehearsals.begin(settings.toParameters());
+        Rehearsals rehearsals = Rehearsals.begin(settings.toParameters());
         NodeProcess node = start(settings);
+        rehearsals.onStarted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
         Throwable failure = node.awaitStop();
         if (failure != null) {

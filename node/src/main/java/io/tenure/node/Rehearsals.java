@@ -27,16 +27,23 @@ final class Rehearsals {
         return thread;
     });
 
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private int played;
 
     private Rehearsals(Parameters parameters) {
         this.parameters = parameters;
     }
 
-    /** Begins on a thread of their own, which ends with the last one. */
-    static void begin(Parameters parameters) {
+    /** Plays the first, on a thread of their own, which ends with the last one. */
+    static Rehearsals begin(Parameters parameters) {
         Rehearsals rehearsals = new Rehearsals(parameters);
         rehearsals.stage.execute(rehearsals::play);
+        return rehearsals;
+    }
+
+    /** The node has read its folder. The others wait for that, or a long start would see them all over before anything is served. */
+    void onStarted() {
+        started.complete(null);
     }
 
     private void play() {
@@ -49,6 +56,7 @@ final class Rehearsals {
             played = TIMES;
         }
         if (played < TIMES) {
+            started.join();
             CompletableFuture.delayedExecutor(PACE_MILLIS, TimeUnit.MILLISECONDS, stage)
                     .execute(this::play);
         } else {
