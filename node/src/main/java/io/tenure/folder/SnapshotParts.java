@@ -5,6 +5,7 @@ import io.tenure.entry.LineFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
@@ -18,6 +19,8 @@ public final class SnapshotParts {
 
     /** Longer than the line that closes a part, and than the last one. */
     private static final int LINE_START_BYTES = 64;
+
+    private static final byte[] SET = SnapshotWriter.SET.getBytes(StandardCharsets.US_ASCII);
 
     private final DiskFile file;
     private final String path;
@@ -107,7 +110,8 @@ public final class SnapshotParts {
     /** A line ends before {@code end}. */
     private void endLine(long end) {
         lines++;
-        String text = new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
+        boolean isValue = lineBytes > SET.length && Arrays.equals(lineStart, 0, SET.length, SET, 0, SET.length);
+        String text = isValue ? "" : new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
         lineBytes = 0;
         if (isEnded) {
             throw damaged("there is something after the end");
@@ -128,7 +132,7 @@ public final class SnapshotParts {
                 throw damaged("the checksum of the whole, or the number of values, is wrong");
             }
         }
-        values += text.startsWith(SnapshotWriter.SET) ? 1 : 0;
+        values += isValue ? 1 : 0;
         partBefore = part.getValue();
         wholeBefore = whole.getValue();
     }

@@ -12,6 +12,9 @@ final class SnapshotSending {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
+    /** So much lost time is made up for: on a busy machine every other piece is late. */
+    private static final long LATE_NANOS_MAX = 50_000_000;
+
     private final long bytesPerSecondMax;
     private final long answerNanosMax;
     private final long leastIndex;
@@ -32,7 +35,7 @@ final class SnapshotSending {
     private long movedNanos;
 
     private long nextNanos;
-    /** When the last piece was asked for: the time that the disk takes for it counts towards the limit. */
+    /** When the last piece was due: what timer and disk take beyond that counts towards the limit. */
     private long askedNanos;
 
     /**
@@ -62,7 +65,7 @@ final class SnapshotSending {
             offset = stored;
         }
         fetching = true;
-        askedNanos = now;
+        askedNanos = Math.max(nextNanos, now - LATE_NANOS_MAX);
         int bytesMax = Math.min(batchBytesMax, CHUNK_BYTES_MAX);
         chunkBytes = bytesMax;
         return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
@@ -90,7 +93,7 @@ final class SnapshotSending {
         totalBytes = chunk.totalBytes();
         offset = Math.max(stored, chunk.offset() + chunk.bytes().length);
         movedNanos = now;
-        nextNanos = Math.max(now, askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax);
+        nextNanos = askedNanos + chunk.bytes().length * NANOS_PER_SECOND / bytesPerSecondMax;
         return true;
     }
 
