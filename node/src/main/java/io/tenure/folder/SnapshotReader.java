@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.agrona.collections.IntArrayList;
 
@@ -24,12 +26,14 @@ import org.agrona.collections.IntArrayList;
  * memory. Accepts exactly what {@link SnapshotWriter} writes. Confined to one thread.
  */
 public final class SnapshotReader implements AutoCloseable {
-    private static final int READ_BYTES = 256 << 10;
+    private static final int READ_BYTES = 32 << 10;
 
     /** A part ends at the first line past 64 KiB; a line is no longer than in a log. */
     private static final int PART_BYTES_MAX = (128 << 10) + LineFormat.LINE_BYTES_MAX;
 
     private static final int END_LINE_BYTES_MAX = 64;
+    private static final int VALUE_LINE_BYTES_MIN = "SET k v\n".length();
+    private static final Pattern END_LINE = Pattern.compile(SnapshotWriter.END + "(\\d{1,18}) ");
 
     /** Looks at nothing; for visitors that look at some of it. */
     public static class Ignoring implements SnapshotVisitor {
@@ -78,6 +82,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long[] header = new long[5];
     private EntryId last = EntryId.NONE;
     private long values;
+    private long claimedValues;
     private byte[] lastValue;
 
     /** Makes a reader for one pass. */
@@ -96,6 +101,10 @@ public final class SnapshotReader implements AutoCloseable {
      */
     public SnapshotHeader read(SnapshotVisitor visitor) throws IOException {
         try (this) {
+            if (file == null) {
+                open();
+                claimedValues = fileSize > READ_BYTES ? claimedValues() : 0;
+            }
             boolean done = false;
             while (!done) {
                 done = step(visitor, Integer.MAX_VALUE);
@@ -165,6 +174,11 @@ public final class SnapshotReader implements AutoCloseable {
         return last;
     }
 
+    /** Size of the file, once it was read. */
+    public long bytes() {
+        return fileSize;
+    }
+
     @Override
     public void close() throws IOException {
         if (file != null) {
@@ -181,12 +195,8 @@ public final class SnapshotReader implements AutoCloseable {
         try (DiskFile opened = disk.openForReading(path)) {
             file = opened;
             fileSize = file.size();
-            long tailAt = Math.max(0, fileSize - END_LINE_BYTES_MAX);
-            byte[] tail = new byte[(int) (fileSize - tailAt)];
-            file.readFully(tailAt, ByteBuffer.wrap(tail));
-            String text = new String(tail, StandardCharsets.ISO_8859_1);
-            int start = text.lastIndexOf('\n', text.length() - 2) + 1;
-            if (!text.endsWith("\n") || !text.startsWith(SnapshotWriter.END, start)) {
+            String text = lastLine();
+            if (!text.endsWith("\n") || !text.startsWith(SnapshotWriter.END)) {
                 throw damaged("the file has no end");
             }
             if (readPart() != Next.PART) {
@@ -195,6 +205,21 @@ public final class SnapshotReader implements AutoCloseable {
             visitPart(new Ignoring());
             return header();
         }
+    }
+
+    private String lastLine() throws IOException {
+        long tailAt = Math.max(0, fileSize - END_LINE_BYTES_MAX);
+        byte[] tail = new byte[(int) (fileSize - tailAt)];
+        file.readFully(tailAt, ByteBuffer.wrap(tail));
+        String text = new String(tail, StandardCharsets.ISO_8859_1);
+        return text.substring(text.lastIndexOf('\n', text.length() - 2) + 1);
+    }
+
+    /** What the last line says of their number; 0 if that can't be true. */
+    private long claimedValues() throws IOException {
+        Matcher end = END_LINE.matcher(lastLine());
+        long claimed = end.lookingAt() ? Long.parseLong(end.group(1)) : 0;
+        return claimed <= fileSize / VALUE_LINE_BYTES_MIN ? claimed : 0;
     }
 
     /** Has the next part at the beginning of the array, verified; or the end line. */
@@ -262,7 +287,8 @@ public final class SnapshotReader implements AutoCloseable {
                 long more = Math.min(Math.max(READ_BYTES, bytes.length), left);
                 bytes = Arrays.copyOf(bytes, Math.toIntExact(bytes.length + more));
             }
-            int count = (int) Math.min(bytes.length - limit, fileSize - fileAt);
+            // Little beyond the part: what is left over is moved.
+            int count = (int) Math.min(Math.min(bytes.length - limit, READ_BYTES), fileSize - fileAt);
             file.readFully(fileAt, ByteBuffer.wrap(bytes, limit, count));
             fileAt += count;
             limit += count;
@@ -332,6 +358,9 @@ public final class SnapshotReader implements AutoCloseable {
                 header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
                 headerLines++;
                 visitor.begin(header());
+                if (claimedValues > 0) {
+                    visitor.expect(claimedValues);
+                }
                 return;
             }
         }

@@ -2,8 +2,8 @@ package io.tenure.handoff;
 
 import java.util.List;
 
-/** What the table of sessions needs of a snapshot that was received and verified. */
-public record ReceivedSnapshot(SnapshotHeader header, List<SessionRecord> sessions) {
+/** What the raft agent needs of a snapshot that was received and verified; {@code bytes} is its size. */
+public record ReceivedSnapshot(SnapshotHeader header, List<SessionRecord> sessions, long bytes) {
     /** Copies the list. */
     public ReceivedSnapshot {
         sessions = List.copyOf(sessions);

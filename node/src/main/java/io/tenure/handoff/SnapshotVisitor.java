@@ -8,6 +8,9 @@ public interface SnapshotVisitor {
     /** What the snapshot is of. */
     void begin(SnapshotHeader header);
 
+    /** How many values a large snapshot claims to have, before the first; not verified yet. */
+    default void expect(long values) {}
+
     /** One session. */
     void session(SessionRecord session);
 

@@ -42,7 +42,7 @@ final class IncomingCheck extends SnapshotReader.Ignoring implements AutoCloseab
     /** Reads the rest of the complete file; returns what it holds besides values, null if it is not good. */
     ReceivedSnapshot finish() throws IOException {
         try {
-            return isDamaged ? null : new ReceivedSnapshot(reader.read(this), sessions);
+            return isDamaged ? null : new ReceivedSnapshot(reader.read(this), sessions, reader.bytes());
         } catch (SnapshotDamagedException e) {
             return null;
         }

@@ -199,6 +199,11 @@ public final class Journal implements AutoCloseable {
         return snapshots.current();
     }
 
+    /** Size of the snapshot, 0 if there is none. */
+    public long snapshotBytes() {
+        return run("look at the snapshot", () -> folder.size(folder.snapshot()));
+    }
+
     /**
      * Makes the finished {@code snapshot.tmp} the snapshot, durably. One that includes less than the present snapshot is
      * dropped instead: a newer one came from a peer meanwhile.

@@ -104,7 +104,7 @@ public final class LogAgent implements Stage {
         this.completions = completions;
         this.space = space;
         this.snapshots = new SnapshotWork(
-                journal, snapshots.keepLogBytes(), snapshots.written(), snapshots.received(), completions);
+                journal, clock, snapshots.keepLogBytes(), snapshots.written(), snapshots.received(), completions);
     }
 
     /**
@@ -162,7 +162,8 @@ public final class LogAgent implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        return Math.min(Math.min(indexDueNanos, commitDueNanos), Math.min(retryAtNanos, space.wakeAtNanos()));
+        long dueNanos = Math.min(Math.min(indexDueNanos, commitDueNanos), snapshots.wakeAtNanos());
+        return Math.min(dueNanos, Math.min(retryAtNanos, space.wakeAtNanos()));
     }
 
     /** Writes what still waits, forces and notes everything, closes the journal. After a failure it only closes. */

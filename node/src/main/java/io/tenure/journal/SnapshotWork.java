@@ -1,7 +1,9 @@
 package io.tenure.journal;
 
+import io.tenure.handoff.Clock;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.ReceivedSnapshot;
+import io.tenure.handoff.Stage;
 import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
@@ -18,7 +20,11 @@ final class SnapshotWork {
     /** Of log that is deleted between two groups of writes, rounded up to whole files: there is as much to delete as a snapshot is large. */
     static final long DROPPED_BYTES_A_TURN = 4 << 20;
 
+    /** A file system that gives back much room at once keeps all forces waiting, most of all one that discards. */
+    static final long DROP_PAUSE_NANOS = 100_000_000;
+
     private final Journal journal;
+    private final Clock clock;
     private final long keepLogBytes;
     private final Inbox<WrittenSnapshot> written;
     private final Consumer<ReceivedSnapshot> received;
@@ -29,13 +35,17 @@ final class SnapshotWork {
     /** Whether that one is adopted, and only the log is yet to be compacted. */
     private boolean adopted;
 
+    private long dropAtNanos = Stage.NEVER;
+
     SnapshotWork(
             Journal journal,
+            Clock clock,
             long keepLogBytes,
             Inbox<WrittenSnapshot> written,
             Consumer<ReceivedSnapshot> received,
             Consumer<Input> completions) {
         this.journal = journal;
+        this.clock = clock;
         this.keepLogBytes = keepLogBytes;
         this.written = written;
         this.received = received;
@@ -60,12 +70,17 @@ final class SnapshotWork {
             }
         }
         if (adopted) {
+            if (!diskFull && dropAtNanos != Stage.NEVER && clock.nanoTime() - dropAtNanos < 0) {
+                return taken;
+            }
+            dropAtNanos = Stage.NEVER;
             long keepFrom = journal.firstIndexKeeping(diskFull ? 0 : keepLogBytes, HELD_LOG_BYTES);
             long stepTo = journal.firstIndexDropping(DROPPED_BYTES_A_TURN);
             if (journal.compact(Math.min(keepFrom, stepTo)) == null) {
                 return taken; // The next one is not ordered before, so the room that this frees is not put off for it.
             }
             if (stepTo < keepFrom && stepTo <= journal.snapshot().index()) {
+                dropAtNanos = clock.nanoTime() + DROP_PAUSE_NANOS;
                 return 1;
             }
         }
@@ -73,6 +88,11 @@ final class SnapshotWork {
         finished = null;
         adopted = false;
         return 1;
+    }
+
+    /** When compaction goes on. */
+    long wakeAtNanos() {
+        return dropAtNanos;
     }
 
     /** The core may have declined a leader's snapshot because its log came to hold as much: then it takes room for nothing. */

@@ -109,7 +109,7 @@ final class NodeAssembly {
         Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, gatewayBell, raftBell);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftRings.APPLY_BATCHES_MAX, applierBell, raftBell);
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(RaftRings.SNAPSHOT_TASKS_MAX, snapshotBell);
-        applier = new Applier(store, batches, replies, snapshotTasks, dump);
+        applier = new Applier(store, seams.clock(), batches, replies, snapshotTasks, dump);
         SessionTable sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), Heap.numbersMax());
         Replay replay = new Replay(sessions, store, applier, seams.background());
         journal = replay.openJournal(settings, seams);
@@ -119,6 +119,7 @@ final class NodeAssembly {
                 settings.snapshots().everyLogBytes(),
                 lateShare(settings),
                 recovery.snapshot(),
+                journal.snapshotBytes(),
                 replay.committedBytes());
         commitIndex.set(recovery.commitIndex());
         identity = identity(settings, recovery, seams.random().nextLong(1, Long.MAX_VALUE));

@@ -233,7 +233,7 @@ final class RaftAgent implements Stage {
         received.sessions().forEach(sessions::restore);
         rings.received().compareAndSet(received, null);
         notedIndex = installed.index();
-        snapshots.onInstalled(installed);
+        snapshots.onInstalled(installed, received.bytes());
     }
 
     /** Keeps the session table in step with the log, before the next request is looked up in it. */
@@ -417,7 +417,8 @@ final class RaftAgent implements Stage {
 
     /** The snapshot to begin after the entries that are handed to the applier now, or null. */
     private SnapshotOrder snapshotDue(Output output) {
-        if (!snapshots.isDue(output.committed(), raft.commitIndex())) {
+        if (!snapshots.isDue(
+                output.committed(), raft.commitIndex(), rings.store().owesCleaning())) {
             return null;
         }
         long index = raft.commitIndex();

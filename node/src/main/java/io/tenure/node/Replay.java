@@ -42,7 +42,7 @@ final class Replay implements JournalVisitor {
 
     /** Opens the journal of a node, which builds all of this. */
     Journal openJournal(Settings settings, Seams seams) {
-        store.beginReplay();
+        store.beginCatchingUp();
         Journal journal = Journal.open(
                 seams.disk(),
                 settings.nodeFolder(),
@@ -58,7 +58,7 @@ final class Replay implements JournalVisitor {
             JournalException.closeAfter(e, journal);
             throw e;
         }
-        store.endReplay();
+        store.endCatchingUp();
         return journal;
     }
 
@@ -72,6 +72,11 @@ final class Replay implements JournalVisitor {
         sessions.reset(header);
         store.startLoad();
         snapshotIndex = header.last().index();
+    }
+
+    @Override
+    public void expect(long values) {
+        filling.expect(values);
     }
 
     @Override

@@ -35,9 +35,11 @@ final class SnapshotSchedule {
      * @param everyLogBytes bytes of log committed between two snapshots
      * @param lateShare of what is between two snapshots, by which this node is later than its log alone would have it
      * @param last the snapshot that recovery found, {@link EntryId#NONE} if there is none
+     * @param lastBytes its size
      * @param committedBytes bytes of log committed since that one, as recovery found them
      */
-    SnapshotSchedule(long everyLogBytes, double lateShare, EntryId last, long committedBytes) {
+    SnapshotSchedule(long everyLogBytes, double lateShare, EntryId last, long lastBytes, long committedBytes) {
+        this.snapshotBytes = lastBytes;
         this.everyLogBytes = everyLogBytes;
         this.lateShare = lateShare;
         this.inTurn = !last.equals(EntryId.NONE);
@@ -67,12 +69,15 @@ final class SnapshotSchedule {
         return ordered == null && lastIndex < wantedIndex && wantedIndex <= commitIndex;
     }
 
-    /** Counts entries that are committed now, up to {@code commitIndex}; whether a snapshot is due after them. */
-    boolean isDue(List<Entry> committed, long commitIndex) {
+    /** Counts entries that are committed now, up to {@code commitIndex}; whether a snapshot is due after them.
+     *
+     * @param isUntimely whether one would cost much memory just now: then it waits, for as much log again at most
+     */
+    boolean isDue(List<Entry> committed, long commitIndex, boolean isUntimely) {
         for (Entry entry : committed) {
             committedBytes += entry.length();
         }
-        boolean enough = !committed.isEmpty() && committedBytes >= dueBytes();
+        boolean enough = !committed.isEmpty() && committedBytes >= (isUntimely ? 2 : 1) * dueBytes();
         return ordered == null && (enough || isWanted(commitIndex));
     }
 
@@ -101,7 +106,8 @@ final class SnapshotSchedule {
     }
 
     /** A leader's snapshot has replaced everything. One that is being written is given up, but that is yet to be told. */
-    void onInstalled(EntryId last) {
+    void onInstalled(EntryId last, long bytes) {
+        snapshotBytes = bytes;
         lastIndex = Math.max(lastIndex, last.index());
         committedBytes = 0;
         inTurn = false;

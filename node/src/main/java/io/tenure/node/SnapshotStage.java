@@ -239,6 +239,11 @@ final class SnapshotStage implements Stage {
         }
 
         @Override
+        public void expect(long values) {
+            filling.expect(values);
+        }
+
+        @Override
         public void session(SessionRecord session) {
             // The raft agent has them.
         }

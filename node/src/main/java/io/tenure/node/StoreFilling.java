@@ -27,6 +27,11 @@ final class StoreFilling {
         this.overfull = overfull;
     }
 
+    /** About so many values of a snapshot follow. */
+    void expect(long count) {
+        steps.add(0, () -> store.expect(count));
+    }
+
     /** A value of a snapshot. */
     void load(byte[] keyValue) {
         values.add(keyValue);

@@ -3,6 +3,7 @@ package io.tenure.store;
 import io.tenure.entry.LineParser;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
+import io.tenure.handoff.Clock;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.SnapshotHeader;
@@ -22,7 +23,14 @@ public final class Applier implements Stage {
     /** Entries whose keys are looked for together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
+    /** A node that is far behind its leader is sent full messages. */
+    private static final int CATCHING_UP_ENTRIES_MIN = 1024;
+
+    private static final int CLEANING_STEPS = 16;
+    private static final long CLEANING_PAUSE_NANOS = 2_000_000;
+
     private final StateMachine store;
+    private final Clock clock;
     private final Inbox<ApplyBatch> batches;
     private final Inbox<Answer> replies;
     private final Inbox<SnapshotTask> snapshots;
@@ -31,6 +39,8 @@ public final class Applier implements Stage {
     private final long[] hashesAhead = new long[ENTRIES_AHEAD];
     /** The batch that waits until the snapshot which comes before it is loaded; null if none does. */
     private ApplyBatch loading;
+
+    private long cleanAtNanos = NEVER;
 
     /** Is told of all entries that are applied; not of those replayed at a restart. */
     public interface AppliedListener {
@@ -46,12 +56,14 @@ public final class Applier implements Stage {
     /** Makes an applier; {@code replies} has room for an answer to every ticket there can be. */
     public Applier(
             StateMachine store,
+            Clock clock,
             Inbox<ApplyBatch> batches,
             Inbox<Answer> replies,
             Inbox<SnapshotTask> snapshots,
             AppliedListener listener) {
         this.snapshots = snapshots;
         this.store = store;
+        this.clock = clock;
         this.batches = batches;
         this.replies = replies;
         this.listener = listener;
@@ -65,19 +77,30 @@ public final class Applier implements Stage {
                 loading = null;
             }
             if (batches.drain(this::apply, 1) == 0) {
-                // A snapshot may have been closed since: it held what was replaced.
-                boolean hasMore = store.cleanSome();
-                store.countMemory();
-                return hasMore ? 1 : 0;
+                return clean();
             }
         }
         // Whoever loads a snapshot rings when it is done.
         return batches.isEmpty() || store.isLoading() ? 0 : 1;
     }
 
+    /** A snapshot that is closed leaves much to clean. That takes a small share of the processor, unless the memory is needed. */
+    private int clean() {
+        boolean isUrgent = store.isShortOfMemory();
+        if (isUrgent || cleanAtNanos == NEVER || clock.nanoTime() - cleanAtNanos >= 0) {
+            int steps = 0;
+            while (steps < CLEANING_STEPS && store.cleanSome()) {
+                steps++;
+            }
+            cleanAtNanos = steps < CLEANING_STEPS ? NEVER : clock.nanoTime() + CLEANING_PAUSE_NANOS;
+        }
+        store.countMemory();
+        return isUrgent && cleanAtNanos != NEVER ? 1 : 0;
+    }
+
     @Override
     public long wakeAtNanos() {
-        return NEVER;
+        return store.isLoading() ? NEVER : cleanAtNanos;
     }
 
     @Override
@@ -88,9 +111,13 @@ public final class Applier implements Stage {
     private void apply(ApplyBatch batch) {
         if (batch.install() != null && batch.install().index() > store.appliedIndex()) {
             loading = batch;
+            store.beginCatchingUp();
             store.startLoad();
             order(new SnapshotTask.Load(batch.install()));
             return;
+        }
+        if (!batch.entries().isEmpty() && batch.entries().size() < CATCHING_UP_ENTRIES_MIN) {
+            store.endCatchingUp();
         }
         applyEntries(batch);
     }

@@ -163,7 +163,7 @@ final class Bucket {
     }
 
     /** Two thirds full. */
-    private static Bucket withRoom(int depth, long imagesTaken, int count) {
+    static Bucket withRoom(int depth, long imagesTaken, int count) {
         return new Bucket(depth, imagesTaken, new long[Math.max(SLOTS_MIN, count + count / 2 + 1)]);
     }
 

@@ -5,6 +5,7 @@ import io.tenure.entry.KeyValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -42,8 +43,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class KeyTable {
     /** More living keys make two buckets of one. */
     private static final int SPLIT_KEYS = 1 << 10;
-    /** A bucket that is made for so many takes an eighth more. */
-    private static final int ROOM_UNTIL_SPLIT = SPLIT_KEYS * 9 / 10;
+    /** Of the memory, for each key that is expected: a number that is wrong by damage must not fill it with empty slots. */
+    private static final int EXPECTED_KEY_BYTES_MIN = 100;
 
     /** Of the keys of a bucket: fewer in one half, and to split it gains nothing. */
     private static final int HALF_SHARE_MIN = 8;
@@ -84,8 +85,8 @@ final class KeyTable {
     private final AtomicInteger recordsRead = new AtomicInteger();
 
     private boolean slabsAreShown;
-    private boolean expectsMany;
-    private long spareBytesMax = SPARE_BYTES_MAX;
+
+    private boolean cleaningWaits;
     private int movesDue;
     private final long[] places = new long[Slabs.GROUP];
     private final long[] hashes = new long[Slabs.GROUP];
@@ -109,27 +110,17 @@ final class KeyTable {
 
     /** Whether cleaning waits for as long as there is memory. */
     void putOffCleaning(boolean waits) {
-        spareBytesMax = waits ? Long.MAX_VALUE : SPARE_BYTES_MAX;
+        cleaningWaits = waits;
     }
 
-    /** Many new keys are to come: until {@link #trim}, the halves of a bucket get room for all that come before they are split again. */
-    void expectMany() {
-        expectsMany = true;
-    }
-
-    /** Gives back the slots that were not needed. Looks at all keys, so only while nobody is served. */
-    void trim() {
-        expectsMany = false;
-        Bucket[] all = directory;
-        if (all.length == 1) {
-            return; // Nothing was split.
-        }
-        for (int place = 0; place < all.length; place += all.length >>> all[place].depth) {
-            Bucket fitting = all[place].resized(imagesTaken);
-            slotCount += fitting.size() - all[place].size();
-            long firstHash = (long) place << (Long.numberOfLeadingZeros(all.length) + 1);
-            publish(fitting, firstHash);
-        }
+    /** Makes the buckets for about so many keys at once, so that none has to grow while they come. Only for an empty table. */
+    void expect(long keys) {
+        int count = (int) Math.min(Integer.MAX_VALUE, Math.min(keys, bounds.dataBytesMax() / EXPECTED_KEY_BYTES_MIN));
+        int depth = Integer.SIZE - Integer.numberOfLeadingZeros(count / SPLIT_KEYS);
+        Bucket[] all = new Bucket[1 << depth];
+        Arrays.setAll(all, place -> Bucket.withRoom(depth, imagesTaken, count >> depth));
+        slotCount = (long) all.length * all[0].size();
+        directory = all;
     }
 
     /** Forgets all keys; images keep what they hold. */
@@ -335,7 +326,11 @@ final class KeyTable {
      */
     boolean cleanSome() {
         noteImages();
-        long spareBytes = Math.min(spareBytesMax, (bounds.dataBytesMax() - dataBytes) / 2);
+        long leftBytes = bounds.dataBytesMax() - dataBytes;
+        // What is counted as data has the usual slack in it.
+        long spareBytes = cleaningWaits
+                ? leftBytes + Math.min(leftBytes, slabs.usualSlackBytes())
+                : Math.min(SPARE_BYTES_MAX, leftBytes / 2);
         if (!slabs.hasTooMuchSlack(spareBytes) || isAnyUnread()) {
             return false;
         }
@@ -410,9 +405,9 @@ final class KeyTable {
             publish(larger, hash);
             return larger;
         }
-        int roomMin = expectsMany ? ROOM_UNTIL_SPLIT : 0;
-        Bucket lowerHalf = full.half(false, Math.max(roomMin, full.living() - upper), imagesTaken);
-        Bucket upperHalf = full.half(true, Math.max(roomMin, upper), imagesTaken);
+
+        Bucket lowerHalf = full.half(false, full.living() - upper, imagesTaken);
+        Bucket upperHalf = full.half(true, upper, imagesTaken);
         slotCount += lowerHalf.size() + upperHalf.size();
         long bit = Long.MIN_VALUE >>> full.depth;
         publish(lowerHalf, hash & ~bit);

@@ -269,9 +269,13 @@ final class Slabs {
      * @param spareBytes of the memory, which may be held as well while nobody needs it: the more, the less there is to clean
      */
     boolean hasTooMuchSlack(long spareBytes) {
-        long allowed =
-                Math.max(livingBytes / SLACK_SHARE, Math.min(livingBytes, spareBytes)) + FREE_SLABS * headBytes();
+        long allowed = Math.max(usualSlackBytes(), Math.min(livingBytes, spareBytes)) + FREE_SLABS * headBytes();
         return heldBytes - livingBytes > allowed;
+    }
+
+    /** What may always be held for nothing. */
+    long usualSlackBytes() {
+        return livingBytes / SLACK_SHARE;
     }
 
     /** Size of large slabs, with the header of the array. */

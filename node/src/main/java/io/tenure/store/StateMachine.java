@@ -35,6 +35,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     private volatile long besideBytes;
     private volatile long heldBytes;
+    private volatile boolean owesCleaning;
+    private boolean isCatchingUp;
 
     /** What was loaded last and is not set yet. */
     private final byte[][] loaded = new byte[LOADED_TOGETHER][];
@@ -84,19 +86,36 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.heldBytes() > bounds.heldBytesMax();
     }
 
-    /** A long log is applied from now on, before anybody is served: what need not be cleaned by then is left for later. */
-    public void beginReplay() {
+    /** A long log is applied from now on. Cleaning waits while there is memory: later the slabs are emptier. */
+    public void beginCatchingUp() {
+        isCatchingUp = true;
+        owesCleaning = true;
         values.putOffCleaning(true);
     }
 
-    /** Clients are served from now on. */
-    public void endReplay() {
+    /** Entries come as they are written from now on. */
+    public void endCatchingUp() {
+        isCatchingUp = false;
         values.putOffCleaning(false);
+    }
+
+    /** Whether cleaning was put off and is not done yet: a snapshot would hold on to all that slack. Any thread. */
+    public boolean owesCleaning() {
+        return owesCleaning;
     }
 
     /** Frees some of what is held for nothing, if that is too much; whether there may be more of it. Applier's thread. */
     boolean cleanSome() {
-        return values.cleanSome();
+        boolean hasMore = values.cleanSome();
+        if (owesCleaning && !hasMore && !isCatchingUp) {
+            owesCleaning = false;
+        }
+        return hasMore;
+    }
+
+    /** Whether what is held for nothing is needed for data. */
+    boolean isShortOfMemory() {
+        return heldBytes > bounds.dataBytesMax();
     }
 
     /** Tells readers what is held now. By whoever sets values. */
@@ -178,6 +197,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** The values as they are now, for somebody to read while this one goes on. Applier's thread. */
     SnapshotValues snapshot() {
+        endCatchingUp();
         return new SortedImage(values.image());
     }
 
@@ -187,7 +207,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loads.incrementAndGet();
         loadedCount = 0;
         values.clear();
-        values.expectMany();
+    }
+
+    /** About so many values are to be loaded; before the first one. */
+    public void expect(long count) {
+        values.expect(count);
     }
 
     /** One {@link KeyValue} of the snapshot; there at {@link #finishLoad} at the latest. */
@@ -215,7 +239,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** The state is that of the snapshot at {@code index} now. */
     public void finishLoad(long index) {
         setLoaded();
-        values.trim();
+
         beginUpTo(index);
         countMemory();
         appliedIndex = index;

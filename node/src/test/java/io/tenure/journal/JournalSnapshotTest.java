@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of an open journal: adopted, compacted to, sent, received, installed, and what a start makes of them. */
@@ -136,11 +137,14 @@ final class JournalSnapshotTest {
         Inbox<WrittenSnapshot> written = new Inbox<>(4, () -> {});
         written.offer(new WrittenSnapshot(last, 1));
         List<Input> told = new ArrayList<>();
-        SnapshotWork work = new SnapshotWork(journal, 0, written, received -> {}, told::add);
+        AtomicLong now = new AtomicLong();
+        SnapshotWork work = new SnapshotWork(journal, now::get, 0, written, received -> {}, told::add);
         for (long base : List.of(2L, 4L, 5L)) {
             assertThat(told).isEmpty();
             assertThat(work.adopt(false)).isPositive();
+            assertThat(work.adopt(false)).as("before its time").isZero();
             assertThat(journal.base().index()).isEqualTo(base);
+            now.set(work.wakeAtNanos());
         }
         assertThat(told).containsExactly(new Input.SnapshotWritten(last, 1, last));
     }

@@ -31,7 +31,7 @@ class SnapshotReceiptTest {
     private final List<ReceivedSnapshot> received = new ArrayList<>();
     private final List<Input> completions = new ArrayList<>();
     private final SnapshotWork work =
-            new SnapshotWork(journal, 0, new Inbox<>(4, () -> {}), received::add, completions::add);
+            new SnapshotWork(journal, () -> 0, 0, new Inbox<>(4, () -> {}), received::add, completions::add);
 
     /** Two leaders may have snapshots of the same entry that differ, as sessions are forgotten at other times. */
     @Test

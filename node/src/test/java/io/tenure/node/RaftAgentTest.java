@@ -211,7 +211,7 @@ final class RaftAgentTest {
                 new AtomicReference<>(),
                 new StateMachine(),
                 new AtomicReference<>(DiskSpace.UNKNOWN));
-        SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0);
+        SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
         return new RaftAgent(raft, new SessionTable(16, 16), snapshots, placement, clock::get, rings, new Silent());
     }

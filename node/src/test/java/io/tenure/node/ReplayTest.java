@@ -18,6 +18,7 @@ final class ReplayTest {
         StateMachine store = new StateMachine(new MemoryBounds(10_000, 16_000, 0));
         Applier applier = new Applier(
                 store,
+                () -> 0,
                 new Inbox<>(16, () -> {}),
                 new Inbox<>(16, () -> {}),
                 new Inbox<>(16, () -> {}),

@@ -2,6 +2,7 @@ package io.tenure.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineEncoder;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Inbox;
@@ -11,6 +12,8 @@ import io.tenure.handoff.SnapshotTask;
 import io.tenure.raft.EntryId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** What an applier makes of the snapshots that it is to begin. */
@@ -21,7 +24,8 @@ final class ApplierTest {
         StateMachine store = new StateMachine();
         Inbox<ApplyBatch> batches = new Inbox<>(4, () -> {});
         Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
-        Applier applier = new Applier(store, batches, new Inbox<>(4, () -> {}), tasks, (index, entry, leader) -> {});
+        Applier applier =
+                new Applier(store, () -> 0, batches, new Inbox<>(4, () -> {}), tasks, (index, entry, leader) -> {});
         for (long index : new long[] {1, 2}) {
             batches.offer(batch(index));
             applier.doWork();
@@ -41,5 +45,36 @@ final class ApplierTest {
     private static ApplyBatch batch(long index) {
         SnapshotOrder order = new SnapshotOrder(new SnapshotHeader(new EntryId(index, 1), 0, 0, 0), List.of());
         return new ApplyBatch(1, 0, true, index, null, List.of(LineEncoder.noOp(1)), order, List.of(), List.of());
+    }
+
+    @Test
+    void cleaningThatWasPutOffIsMadeUpForInPauses() {
+        StateMachine store = new StateMachine(new MemoryBounds(9 << 20, 12 << 20, 0));
+        store.beginCatchingUp();
+        Random random = new Random(1);
+        for (int i = 0; i < 80_000; i++) {
+            Values.set(store, KeyValue.of("k" + random.nextInt(50_000), "v".repeat(100)));
+        }
+        store.endCatchingUp();
+        store.advanceTo(1);
+        long heldBytes = store.heldBytes();
+        AtomicLong now = new AtomicLong();
+        Applier applier = new Applier(
+                store,
+                now::get,
+                new Inbox<>(4, () -> {}),
+                new Inbox<>(4, () -> {}),
+                new Inbox<>(4, () -> {}),
+                (index, entry, leader) -> {});
+        for (int turn = 0; turn < 1000; turn++) {
+            applier.doWork();
+        }
+        assertThat(store.owesCleaning()).as("while no time passes").isTrue();
+        for (int turn = 0; turn < 1000 && applier.wakeAtNanos() != Applier.NEVER; turn++) {
+            now.set(applier.wakeAtNanos());
+            applier.doWork();
+        }
+        assertThat(store.owesCleaning()).isFalse();
+        assertThat(store.heldBytes()).isLessThan(heldBytes - (1 << 20));
     }
 }

@@ -96,11 +96,11 @@ final class MemoryCountTest {
         assertThat(small.isOverfull()).isTrue();
     }
 
-    /** Just after all buckets were split, when they have most room to spare. */
     @Test
     void aLoadedTableHasAllKeysAndNoSlotsToSpare() {
         int keys = 70_000;
         store.startLoad();
+        store.expect(keys);
         for (int key = 0; key < keys; key++) {
             store.load(KeyValue.of("k" + (100_000 + key), "v"));
         }
@@ -109,5 +109,13 @@ final class MemoryCountTest {
         assertThat(store.heldBytes() / keys)
                 .as("a record of 12 bytes, a slot and a half")
                 .isEqualTo(24);
+    }
+
+    @Test
+    void aRottenNumberOfValuesDoesNotFillTheMemory() {
+        store.startLoad();
+        store.expect(Long.MAX_VALUE);
+        store.finishLoad(1);
+        assertThat(store.heldBytes()).isLessThan(13L * MIB);
     }
 }

@@ -63,7 +63,8 @@ public class ApplyBenchmark extends Forked {
             tickets.add(new Output.Ready(i, i));
         }
         replies = new Inbox<>(2 * batch, () -> {});
-        applier = new Applier(store, batches, replies, new Inbox<>(1, () -> {}), (index, entry, leader) -> {});
+        applier = new Applier(
+                store, System::nanoTime, batches, replies, new Inbox<>(1, () -> {}), (index, entry, leader) -> {});
         for (int first = 0; first < keys; first += batch) {
             apply(Writes.batch(batch, 0, first, keys, 1));
         }
