@@ -45,6 +45,10 @@ profile: lan
 # true: without a lease, the leader refuses reads and writes. false: it then does both by asking a majority.
 # strictLease: false
 
+# The first delete, condition or transaction switches the cluster to format 2, which release 0.1.0 can't read. With 1 on any member these
+# are refused, and nodes can go back.
+# formatMax: 2
+
 # How far the clock of this machine may run too fast or too slow: 0.1 is 10 %, which covers the 8.33 % by which chrony may correct it.
 # Up to 0.2. Leases shrink by twice as much. Each node answers for its own clock: the others may have another value.
 # clockDriftMax: 0.1

@@ -63,10 +63,11 @@ final class LayersTest {
     private static final String JOURNAL = "io.tenure.journal..";
     private static final String REPAIR = "io.tenure.repair..";
     private static final String STORE = "io.tenure.store..";
+    private static final String TRANSACTION = "io.tenure.transaction..";
     private static final String NET = "io.tenure.net..";
     private static final String NODE = "io.tenure.node..";
     private static final String[] OF_A_NODE = {
-        RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, NET, NODE
+        RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, NET, NODE
     };
 
     /** What a pure function needs: values, collections, and what the compiler makes records and lambdas of. */
@@ -215,6 +216,23 @@ final class LayersTest {
                 .resideInAPackage(PEER)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(PEER, RAFT, HANDOFF, "org.agrona..", "java..")));
+    }
+
+    @Test
+    void transactionsAreJudgedByLogAndStoreAlone() {
+        check(classes()
+                .that()
+                .resideInAPackage(TRANSACTION)
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        TRANSACTION,
+                        RAFT,
+                        ENTRY,
+                        HANDOFF,
+                        STORE,
+                        "io.tenure.protocol..",
+                        "com.google.protobuf..",
+                        "java..")));
     }
 
     @Test

@@ -5,13 +5,18 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.OptionalLong;
 
 /**
- * A key and its value in one array, which is never changed once it is full: the key's length in four bytes, the key, the value,
- * both as UTF-8 and unescaped. A class of its own would be one more object and one more place in memory to go to.
+ * A key and its value in one array, which is never changed once it is handed on: the key's length in four bytes, revision and deadline in
+ * eight each, the key, the value, both unescaped. A class of its own would be one more object and one more place in memory to go to.
  */
 public final class KeyValue {
-    private static final int KEY_START = Integer.BYTES;
+    private static final int REVISION = Integer.BYTES;
+    private static final int DEADLINE = REVISION + Long.BYTES;
+    private static final int KEY_START = DEADLINE + Long.BYTES;
+    private static final int NUMBER_BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -35,7 +40,7 @@ public final class KeyValue {
     }
 
     /** One with the length of the key, but neither key nor value yet. */
-    static byte[] withRoom(int keyLength, int valueLength) {
+    public static byte[] withRoom(int keyLength, int valueLength) {
         byte[] made = new byte[KEY_START + keyLength + valueLength];
         INTS.set(made, 0, keyLength);
         return made;
@@ -72,28 +77,51 @@ public final class KeyValue {
         return Arrays.equals(keyValue, KEY_START, valueStart(keyValue), key, from, to);
     }
 
-    /**
-     * Orders by key as {@link String#compareTo} orders the strings: by UTF-16 units. That differs from the order of bytes in one
-     * thing: what UTF-8 begins with 0xEE or 0xEF, U+E000 to U+FFFF, comes after the surrogates, and so after what it begins with
-     * 0xF0 to 0xF4.
-     */
-    public static int compareKeys(byte[] a, byte[] b) {
-        return compareKey(a, b, KEY_START, valueStart(b));
+    /** Sets revision and deadline of one that was just made; returns it. */
+    public static byte[] stamp(byte[] made, long revision, long deadlineMillis) {
+        LONGS.set(made, REVISION, revision);
+        LONGS.set(made, DEADLINE, deadlineMillis);
+        return made;
     }
 
-    /** The same, of the key of {@code a} and the bytes of {@code b} from {@code from} to {@code to}. */
-    public static int compareKey(byte[] a, byte[] b, int from, int to) {
-        int aEnd = valueStart(a);
-        int same = Arrays.mismatch(a, KEY_START, aEnd, b, from, to);
-        if (same < 0) {
-            return 0;
+    /** Index of the key's last change; 0 before the switch of formats. */
+    public static long revision(byte[] keyValue) {
+        return (long) LONGS.get(keyValue, REVISION);
+    }
+
+    /** In cluster time; 0 if there is none. */
+    public static long deadlineMillis(byte[] keyValue) {
+        return (long) LONGS.get(keyValue, DEADLINE);
+    }
+
+    /** A copy of the key. */
+    public static byte[] keyBytes(byte[] keyValue) {
+        return Arrays.copyOfRange(keyValue, KEY_START, valueStart(keyValue));
+    }
+
+    /** In bytes. */
+    public static int keyLength(byte[] keyValue) {
+        return valueStart(keyValue) - KEY_START;
+    }
+
+    /** In bytes. */
+    public static int valueLength(byte[] keyValue) {
+        return keyValue.length - valueStart(keyValue);
+    }
+
+    /** The value as a number, if it is spelt as {@link Long#toString} does. */
+    public static OptionalLong number(byte[] keyValue) {
+        int start = valueStart(keyValue);
+        if (start == keyValue.length || valueLength(keyValue) > NUMBER_BYTES_MAX) {
+            return OptionalLong.empty();
         }
-        int at = KEY_START + same;
-        return at == aEnd ? -1 : from + same == to ? 1 : Integer.compare(rank(a[at]), rank(b[from + same]));
-    }
-
-    private static int rank(byte unit) {
-        int unsigned = unit & 0xff;
-        return unsigned == 0xee || unsigned == 0xef ? unsigned + 0x10 : unsigned;
+        boolean isNegative = keyValue[start] == '-';
+        long number = 0;
+        for (int at = isNegative ? start + 1 : start; at < keyValue.length; at++) {
+            number = number * 10 + (keyValue[at] - '0');
+        }
+        number = isNegative ? -number : number;
+        // What is no digit, or too large, has made another number of it.
+        return Long.toString(number).equals(value(keyValue)) ? OptionalLong.of(number) : OptionalLong.empty();
     }
 }

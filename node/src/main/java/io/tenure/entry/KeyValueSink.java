@@ -3,9 +3,9 @@ package io.tenure.entry;
 /** Takes keys and values where they lie. */
 public interface KeyValueSink {
     /**
-     * A key and its value, both as UTF-8 and unescaped, in {@code bytes}, which is the caller's again afterwards.
+     * A key and its value, both unescaped, in {@code bytes}, which is the caller's again afterwards.
      *
      * @param keyHash {@link KeyHash} of the key
      */
-    void set(long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd);
+    void set(long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis);
 }

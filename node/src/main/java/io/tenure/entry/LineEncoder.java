@@ -48,6 +48,13 @@ public final class LineEncoder {
         return TaggedLines.one(term, KeyHash.of(key), session, number, line, 0, line.length);
     }
 
+    /** The switch to the latest {@link Format}. */
+    public static Entry formatSwitch(long term) {
+        byte[] line =
+                (Operation.FORMAT.start() + Format.LATEST + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
+        return TaggedLines.one(term, Entry.MANY_KEYS, SessionTag.LEADER, 1, line, 0, line.length);
+    }
+
     /** Starts a new batch; forgets one that was not finished. */
     public void begin() {
         text.cutTo(0);
@@ -75,9 +82,7 @@ public final class LineEncoder {
             Operation operation, DirectBuffer key, DirectBuffer value, long session, long number, long term) {
         requireTerm(term);
         int start = text.size();
-        for (int i = 0; i < operation.start().length(); i++) {
-            text.write((byte) operation.start().charAt(i));
-        }
+        appendWord(operation.start());
         long keyHash;
         try {
             keyHash = appendText(key, true);
@@ -89,6 +94,57 @@ public final class LineEncoder {
             throw e;
         }
         endLine(keyHash, session, number, term);
+    }
+
+    /** Adds the line that makes these changes: a NO-OP for none, a TXN for several. Only after the switch of formats. */
+    public void append(List<Change> changes, long sessionTag, long number, long term) {
+        requireTerm(term);
+        long keyHash;
+        if (changes.size() == 1) {
+            keyHash = KeyValue.keyHash(changes.get(0).keyValue());
+        } else {
+            keyHash = changes.isEmpty() ? KeyHash.NONE : Entry.MANY_KEYS;
+            appendWord((changes.isEmpty() ? Operation.NO_OP : Operation.TXN).start());
+        }
+        for (Change change : changes) {
+            appendChange(change.operation(), change.keyValue());
+        }
+        endLine(keyHash, sessionTag, number, term);
+    }
+
+    private void appendChange(Operation operation, byte[] keyValue) {
+        appendWord(operation.start());
+        appendField(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
+        long deadlineMillis = KeyValue.deadlineMillis(keyValue);
+        if (operation == Operation.SET) {
+            appendField(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
+            if (deadlineMillis > 0) {
+                appendWord(Operation.UNTIL);
+                text.writeDecimal(deadlineMillis).write((byte) ' ');
+            }
+        } else if (operation == Operation.EXPIRE) {
+            text.writeDecimal(deadlineMillis).write((byte) ' ');
+        }
+    }
+
+    /** Any bytes as they stand in a line; forgets a batch that was not finished. */
+    public byte[] escape(byte[] bytes, int from, int to) {
+        begin();
+        appendEscaped(bytes, from, to, true);
+        byte[] escaped = text.toByteArray();
+        begin();
+        return escaped;
+    }
+
+    private void appendWord(String word) {
+        for (int i = 0; i < word.length(); i++) {
+            text.write((byte) word.charAt(i));
+        }
+    }
+
+    private void appendField(byte[] bytes, int from, int to) {
+        appendEscaped(bytes, from, to, true);
+        text.write((byte) ' ');
     }
 
     /** The entries of the batch in order, over arrays of their own. The encoder can begin anew. */
@@ -136,12 +192,12 @@ public final class LineEncoder {
             array = scratch;
             at = 0;
         }
-        appendEscaped(array, at, at + length);
+        appendEscaped(array, at, at + length, false);
         text.write((byte) ' ');
         return isKey ? KeyHash.of(array, at, length) : KeyHash.NONE;
     }
 
-    private void appendEscaped(byte[] source, int start, int end) {
+    private void appendEscaped(byte[] source, int start, int end, boolean takesAnyBytes) {
         if (start == end) {
             text.write((byte) '\\').write((byte) 'e');
             return;
@@ -149,6 +205,16 @@ public final class LineEncoder {
         int copied = start;
         for (int at = LineFormat.endOfPlain(source, start, end); at < end; ) {
             int codePoint = LineFormat.codePointAt(source, at, end);
+            if (codePoint == LineFormat.INVALID && takesAnyBytes) {
+                text.write(source, copied, at - copied);
+                text.write((byte) '\\')
+                        .write((byte) 'x')
+                        .write(LineFormat.HEX[(source[at] >> 4) & 0xf])
+                        .write(LineFormat.HEX[source[at] & 0xf]);
+                copied = at + 1;
+                at = LineFormat.endOfPlain(source, copied, end);
+                continue;
+            }
             if (codePoint == LineFormat.INVALID) {
                 throw new IllegalArgumentException("byte " + (at - start) + " starts no well-formed UTF-8");
             }

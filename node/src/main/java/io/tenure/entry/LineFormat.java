@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The grammar of {@code logs.txt}: {@code SET <key> <value> <term>} and {@code NO-OP <term>}, UTF-8, fields separated
+ * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated
  * by one space, each line ended by a line feed.
  *
  * <p>A key or value stands as it is, except for what would make a line ambiguous or hard to read:
@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
  * \s      space
  * \t \n \r   tab, line feed, carriage return
  * \u0085  any other control character and any other white space, four lower-case hex digits
+ * \xff    a byte that is no part of well-formed UTF-8
  * </pre>
  *
  * <p>Every string has exactly one escaped form, and the parser accepts nothing else; so equal entries are equal bytes.
@@ -74,6 +75,19 @@ public final class LineFormat {
     public static String unescape(String escaped) {
         byte[] bytes = escaped.getBytes(StandardCharsets.UTF_8);
         return new LineParser().unescapeField(bytes, 0, bytes.length);
+    }
+
+    /** Length of the escaped form of one byte or more. */
+    public static int escapedBytes(byte[] bytes, int from, int to) {
+        int escaped = to - from;
+        for (int at = endOfPlain(bytes, from, to); at < to; at = endOfPlain(bytes, at, to)) {
+            int codePoint = codePointAt(bytes, at, to);
+            int length = codePoint == INVALID ? 1 : utf8Length(codePoint);
+            escaped += (codePoint == INVALID ? 4 : escapeLetter(codePoint) != 0 ? 2 : needsHex(codePoint) ? 6 : length)
+                    - length;
+            at += length;
+        }
+        return escaped;
     }
 
     /** Whether the byte stands for itself, whatever is around it: printable ASCII without the backslash. */

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 public final class LineParser {
     private static final int BYTES_INITIAL = 256;
 
+    private static final int BYTE_ESCAPE_BYTES = 4;
     private static final Operation[] OPERATIONS = Operation.values();
 
     private final GrowingBytes unescaped;
     private byte[] hashed = new byte[BYTES_INITIAL];
 
+    private final byte[] escapedBytes = new byte[4];
     private byte[] line;
     private int start;
     private int operationEnd;
@@ -28,7 +30,15 @@ public final class LineParser {
     private int valueEnd;
     private boolean valueEscaped;
     private boolean fieldEscaped;
+    private int lineFeedAt;
+    private int termStart;
+    private int format;
     private Operation operation;
+
+    /** The change that key, value and deadline are of; null if the line has none. */
+    private Operation change;
+
+    private long deadlineMillis;
     private long term;
 
     /** Makes a parser that has parsed nothing yet. */
@@ -46,14 +56,24 @@ public final class LineParser {
         parse(bytes, offset, length, true);
     }
 
+    /** Parses the line of an entry; false if it is none. For those who may see it before the applier does, which stops the node then. */
+    public boolean tryParse(Entry entry) {
+        try {
+            parse(entry.bytes(), entry.offset(), entry.length());
+            return true;
+        } catch (MalformedLineException e) {
+            return false;
+        }
+    }
+
     /**
-     * Parses one whole line of a snapshot, {@code SET <key> <value>}: like {@link #parse}, but there is no term.
+     * Parses one whole line of a snapshot of the first format, {@code SET <key> <value>}: like {@link #parse}, but there is no term.
      *
      * @throws MalformedLineException if it is not one
      */
     public void parseValue(byte[] bytes, int offset, int length) {
         parse(bytes, offset, length, false);
-        if (operation != Operation.SET) {
+        if (operation != Operation.SET || format != Format.FIRST) {
             throw malformed(offset, "not \"SET <key> <value>\"");
         }
     }
@@ -65,47 +85,121 @@ public final class LineParser {
         if (length < 1 || bytes[end] != '\n') {
             throw malformed(offset + length, "the line does not end in a line feed");
         }
-        operation = operationBefore(end);
+        lineFeedAt = end;
+        operation = operationAt(offset);
         operationEnd = offset + operation.start().length() - 1;
-        if (operation.hasKey()) {
-            keyStart = operationEnd + 1;
-            keyEnd = parseField(keyStart, end, false, "key");
-            keyEscaped = fieldEscaped;
-            operationEnd = keyEnd;
+        format = operation == Operation.SET || operation == Operation.NO_OP ? Format.FIRST : Format.LATEST;
+        change = null;
+        switch (operation) {
+            case SET, DEL, EXPIRE -> parseChange(operation, offset, !hasTerm);
+            case TXN -> parseChanges();
+            case FORMAT -> {
+                if (parseNextNumber("format") != Format.LATEST) {
+                    throw malformed(
+                            operationEnd - 1, "this program knows the switch to format " + Format.LATEST + " only");
+                }
+            }
+            case NO_OP -> {}
         }
-        valueStart = operationEnd;
-        valueEscaped = false;
-        if (operation.hasValue()) {
-            valueStart = operationEnd + 1;
-            operationEnd = parseField(valueStart, end, !hasTerm, "value");
-            valueEscaped = fieldEscaped;
+        termStart = operationEnd + 1;
+        term = hasTerm ? parseNumber(termStart, end, "term") : 0;
+        if (operation == Operation.TXN) {
+            parseChangeAt(offset + operation.start().length());
         }
-        valueEnd = operationEnd;
-        term = hasTerm ? parseTerm(operationEnd + 1, end) : 0;
     }
 
-    private Operation operationBefore(int end) {
+    /** Checks all changes of a TXN: each begins with its word, the term with a digit. */
+    private void parseChanges() {
+        int count = 0;
+        do {
+            if (++count > Entry.KEYS_MAX) {
+                throw malformed(operationEnd + 1, "more than " + Entry.KEYS_MAX + " changes");
+            }
+            parseChangeAt(operationEnd + 1);
+        } while (line[operationEnd + 1] > '9');
+        if (count == 1) {
+            throw malformed(start, "a single change is written without TXN");
+        }
+    }
+
+    private void parseChangeAt(int from) {
+        Operation found = operationAt(from);
+        if (!found.hasKey()) {
+            throw malformed(from, found.word() + " can't stand in a TXN");
+        }
+        parseChange(found, from, false);
+    }
+
+    private void parseChange(Operation found, int from, boolean endsLine) {
+        change = found;
+        keyStart = from + found.start().length();
+        keyEnd = parseField(keyStart, lineFeedAt, false, "key");
+        keyEscaped = fieldEscaped;
+        valueStart = found.hasValue() ? keyEnd + 1 : keyEnd;
+        valueEnd = found.hasValue() ? parseField(valueStart, lineFeedAt, endsLine, "value") : keyEnd;
+        valueEscaped = found.hasValue() && fieldEscaped;
+        operationEnd = valueEnd;
+        deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
+        if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
+            format = Format.LATEST;
+            operationEnd += Operation.UNTIL.length();
+            deadlineMillis = parseNextNumber("deadline");
+            if (deadlineMillis == 0) {
+                throw malformed(valueEnd + 1, "UNTIL 0 is not written");
+            }
+        }
+    }
+
+    private long parseNextNumber(String name) {
+        int from = operationEnd + 1;
+        operationEnd = endOfField(from, lineFeedAt, name);
+        return parseNumber(from, operationEnd, name);
+    }
+
+    private Operation operationAt(int from) {
         for (Operation each : OPERATIONS) {
-            if (startsWith(each.start(), end)) {
+            if (standsAt(from, each.start())) {
                 return each;
             }
         }
         throw malformed(
-                start, "neither " + Stream.of(OPERATIONS).map(Operation::form).collect(Collectors.joining(" nor ")));
+                from, "neither " + Stream.of(OPERATIONS).map(Operation::form).collect(Collectors.joining(" nor ")));
     }
 
     /** The entry that the line parsed last stands for; it keeps the array. */
     public Entry entry(long session, long number) {
-        boolean isWrite = operation.hasKey();
-        int length = endOfLine() - start;
+        boolean isTagged = operation != Operation.NO_OP || SessionTag.isJudged(session);
         return TaggedLines.one(
-                term,
-                isWrite ? keyHash() : KeyHash.NONE,
-                isWrite ? session : 0,
-                isWrite ? number : 0,
-                line,
-                start,
-                length);
+                term, keyHash(), isTagged ? session : 0, isTagged ? number : 0, line, start, lineFeedAt + 1 - start);
+    }
+
+    /** Whether the line changes a key. Key, value and deadline are then those of its first change, until {@link #nextChange}. */
+    public boolean hasChange() {
+        return change != null;
+    }
+
+    /** Goes on to the next change of a TXN; false if there is none. */
+    public boolean nextChange() {
+        boolean hasMore = operationEnd + 1 < termStart;
+        if (hasMore) {
+            parseChangeAt(operationEnd + 1);
+        }
+        return hasMore;
+    }
+
+    /** What is done to the key: SET, DEL or EXPIRE. */
+    public Operation change() {
+        return change;
+    }
+
+    /** In cluster time; 0 if there is none. */
+    public long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    /** The first {@link Format} that has such a line. */
+    public int format() {
+        return format;
     }
 
     public Operation operation() {
@@ -113,7 +207,7 @@ public final class LineParser {
     }
 
     public Entry.Kind kind() {
-        return operation.hasKey() ? Entry.Kind.WRITE : Entry.Kind.NO_OP;
+        return operation == Operation.NO_OP ? Entry.Kind.NO_OP : Entry.Kind.WRITE;
     }
 
     public long term() {
@@ -136,7 +230,7 @@ public final class LineParser {
             byte[] plain = KeyValue.withRoom(keyEnd - keyStart, valueEnd - valueStart);
             System.arraycopy(line, keyStart, plain, KeyValue.keyStart(), keyEnd - keyStart);
             System.arraycopy(line, valueStart, plain, KeyValue.valueStart(plain), valueEnd - valueStart);
-            return plain;
+            return KeyValue.stamp(plain, 0, deadlineMillis);
         }
         unescaped.cutTo(0);
         unescape(keyStart, keyEnd);
@@ -145,22 +239,27 @@ public final class LineParser {
         int length = unescaped.size();
         byte[] made = KeyValue.withRoom(keyLength, length - keyLength);
         unescaped.copyTo(made, KeyValue.keyStart());
-        return made;
+        return KeyValue.stamp(made, 0, deadlineMillis);
     }
 
     /** Hands over key and value of a write whose key has this hash; without a copy where nothing is escaped. */
     public void giveKeyValue(long keyHash, KeyValueSink sink) {
         if (!keyEscaped && !valueEscaped) {
-            sink.set(keyHash, line, keyStart, keyEnd, valueStart, valueEnd);
+            sink.set(keyHash, line, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis);
             return;
         }
         byte[] made = keyValue();
         int keyValueStart = KeyValue.valueStart(made);
-        sink.set(keyHash, made, KeyValue.keyStart(), keyValueStart, keyValueStart, made.length);
+        sink.set(keyHash, made, KeyValue.keyStart(), keyValueStart, keyValueStart, made.length, deadlineMillis);
     }
 
-    /** {@link KeyHash} of a write's key. */
+    /** The hash that the tag of this line has. */
     public long keyHash() {
+        return operation.hasKey() ? changedKeyHash() : operation == Operation.NO_OP ? KeyHash.NONE : Entry.MANY_KEYS;
+    }
+
+    /** {@link KeyHash} of the key. */
+    public long changedKeyHash() {
         if (!keyEscaped) {
             return KeyHash.of(line, keyStart, keyEnd - keyStart);
         }
@@ -178,7 +277,12 @@ public final class LineParser {
     String unescapeField(byte[] bytes, int from, int to) {
         line = bytes;
         start = from;
-        return field(from, to, checkField(from, to, "text"));
+        format = Format.FIRST;
+        boolean isEscaped = checkField(from, to, "text");
+        if (format != Format.FIRST) {
+            throw malformed(from, "bytes that are no text");
+        }
+        return field(from, to, isEscaped);
     }
 
     private String field(int from, int to, boolean escaped) {
@@ -190,20 +294,12 @@ public final class LineParser {
         return new String(unescaped.toByteArray(), StandardCharsets.UTF_8);
     }
 
-    private int endOfLine() {
-        int at = operationEnd;
-        while (line[at] != '\n') {
-            at++;
-        }
-        return at + 1;
-    }
-
-    private boolean startsWith(String word, int end) {
-        if (end - start < word.length()) {
+    private boolean standsAt(int from, String word) {
+        if (lineFeedAt - from < word.length()) {
             return false;
         }
         for (int i = 0; i < word.length(); i++) {
-            if (line[start + i] != word.charAt(i)) {
+            if (line[from + i] != word.charAt(i)) {
                 return false;
             }
         }
@@ -267,7 +363,7 @@ public final class LineParser {
                 yield 2;
             }
             case 'u' -> {
-                int codePoint = hexCodePoint(at + 2, to);
+                int codePoint = hex(at + 2, 4, to);
                 if (codePoint == LineFormat.INVALID) {
                     throw malformed(at, "\\u needs four lower-case hex digits");
                 }
@@ -276,16 +372,38 @@ public final class LineParser {
                 }
                 yield 6;
             }
+            case 'x' -> {
+                checkByteEscape(at, to);
+                yield BYTE_ESCAPE_BYTES;
+            }
             default -> throw malformed(at, "unknown escape");
         };
     }
 
-    private int hexCodePoint(int from, int to) {
-        if (from + 4 > to) {
+    /** What follows unescaped begins a character of its own, so only escaped bytes could make one together with this. */
+    private void checkByteEscape(int from, int to) {
+        int count = 0;
+        for (int at = from;
+                count < escapedBytes.length && at + 1 < to && line[at] == '\\' && line[at + 1] == 'x';
+                at += BYTE_ESCAPE_BYTES) {
+            int unit = hex(at + 2, 2, to);
+            if (unit == LineFormat.INVALID) {
+                throw malformed(at, "\\x needs two lower-case hex digits");
+            }
+            escapedBytes[count++] = (byte) unit;
+        }
+        if (LineFormat.codePointAt(escapedBytes, 0, count) != LineFormat.INVALID) {
+            throw malformed(from, "well-formed UTF-8 is not written as \\x");
+        }
+        format = Format.LATEST;
+    }
+
+    private int hex(int from, int digits, int to) {
+        if (from + digits > to) {
             return LineFormat.INVALID;
         }
         int codePoint = 0;
-        for (int at = from; at < from + 4; at++) {
+        for (int at = from; at < from + digits; at++) {
             byte digit = line[at];
             if (digit >= '0' && digit <= '9') {
                 codePoint = codePoint << 4 | (digit - '0');
@@ -298,22 +416,21 @@ public final class LineParser {
         return codePoint;
     }
 
-    /** The term is the last field, whatever stands before it. */
-    private long parseTerm(int from, int end) {
+    private long parseNumber(int from, int end, String name) {
         if (from >= end) {
-            throw malformed(end, "the term is missing");
+            throw malformed(end, "the " + name + " is missing");
         }
         if (line[from] == '0' && end > from + 1) {
-            throw malformed(from, "the term starts with a zero");
+            throw malformed(from, "the " + name + " starts with a zero");
         }
         long parsed = 0;
         for (int at = from; at < end; at++) {
             int digit = line[at] - '0';
             if (digit < 0 || digit > 9) {
-                throw malformed(at, "the term is not a number");
+                throw malformed(at, "the " + name + " is not a number");
             }
             if (parsed > (Long.MAX_VALUE - digit) / 10) {
-                throw malformed(from, "the term is too large");
+                throw malformed(from, "the " + name + " is too large");
             }
             parsed = parsed * 10 + digit;
         }
@@ -329,9 +446,11 @@ public final class LineParser {
             }
             unescaped.write(line, copied, at - copied);
             byte letter = line[at + 1];
-            copied = at + (letter == 'u' ? 6 : 2);
+            copied = at + (letter == 'u' ? 6 : letter == 'x' ? BYTE_ESCAPE_BYTES : 2);
             if (letter == 'u') {
-                writeUtf8(hexCodePoint(at + 2, to));
+                writeUtf8(hex(at + 2, 4, to));
+            } else if (letter == 'x') {
+                unescaped.write((byte) hex(at + 2, 2, to));
             } else if (letter != 'e') {
                 unescaped.write(meaning(letter));
             }

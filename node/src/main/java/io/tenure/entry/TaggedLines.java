@@ -5,6 +5,7 @@ import io.tenure.raft.EntryBatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.stream.LongStream;
 
 /**
  * Entries as they travel: their lines in one array and, in another, a tag for each, laid out as {@code Batch.tags} of
@@ -87,6 +88,18 @@ public final class TaggedLines implements EntryBatch {
     @Override
     public long keyHash(int place) {
         return (long) LONGS.get(tags, tag(place) + KEY_HASH);
+    }
+
+    @Override
+    public long[] keyHashes(int place) {
+        LineParser parser = new LineParser();
+        LongStream.Builder hashes = LongStream.builder();
+        if (parser.tryParse(new Entry(this, place))) {
+            for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
+                hashes.add(parser.changedKeyHash());
+            }
+        }
+        return hashes.build().toArray();
     }
 
     @Override

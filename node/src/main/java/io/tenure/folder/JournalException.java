@@ -25,7 +25,7 @@ public class JournalException extends RuntimeException {
 
     /** The folder is another node's. */
     public static JournalException foreign(String folder, Identity owner, Identity identity) {
-        return new JournalException(folder + " belongs to " + owner + ", not to " + identity
+        return new JournalException(folder + " belongs to " + owner.plain() + ", not to " + identity
                 + ". Set nodeId and clusterId to that, or dataDir to another folder");
     }
 

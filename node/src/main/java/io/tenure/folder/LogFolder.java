@@ -30,6 +30,7 @@ public final class LogFolder {
     static final String TEXT = "logs.txt";
     static final String INDEX = "logs.idx";
     static final String MEMBERS = "members.txt";
+    static final String FORMATS = "formats.txt";
 
     /** What a repair puts aside. */
     public static final String REPAIR_LINES = "repair-lines.tmp";
@@ -52,6 +53,7 @@ public final class LogFolder {
             MetadataFiles.NAME + TEMPORARY,
             MetadataFiles.COPY_NAME + TEMPORARY,
             MEMBERS + TEMPORARY,
+            FORMATS + TEMPORARY,
             REPAIR_LINES,
             REPAIR_RECORDS,
             SnapshotWriter.TEMPORARY,

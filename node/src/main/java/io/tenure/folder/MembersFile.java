@@ -5,14 +5,10 @@ import io.tenure.disk.DiskFile;
 import io.tenure.raft.HardState;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +29,6 @@ public final class MembersFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembersFile.class);
     private static final String MEMBERS = "members";
     private static final String EMPTY = "empty";
-    private static final String CHECKSUM = "checksum ";
-    private static final String TEMPORARY = ".tmp";
-    private static final int BYTES_MAX = 4096;
 
     private final Disk disk;
     private final String folder;
@@ -203,20 +196,14 @@ public final class MembersFile {
         if (!disk.exists(path)) {
             return null;
         }
-        String text;
-        try (DiskFile file = disk.openForReading(path)) {
-            ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-            file.readFully(0, buffer);
-            text = new String(buffer.array(), StandardCharsets.UTF_8);
-        }
-        int end = text.indexOf(CHECKSUM);
-        if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
+        String text = new NoteFile(disk, folder, LogFolder.MEMBERS).read();
+        if (text == null) {
             LOGGER.warn("Damaged: {}: it is made anew from the settings. The disk may be failing", path);
             return null;
         }
         SortedSet<Integer> members = new TreeSet<>();
         SortedSet<Integer> empty = new TreeSet<>();
-        text.substring(0, end).lines().forEach(line -> {
+        text.lines().forEach(line -> {
             String[] words = line.split(" ", -1);
             SortedSet<Integer> ids =
                     words[0].equals(MEMBERS) ? members : words[0].equals(EMPTY) ? empty : new TreeSet<>();
@@ -227,25 +214,12 @@ public final class MembersFile {
         return new Noted(members, empty);
     }
 
-    /** Puts it in its place whole, and durably. */
     private void write(Noted noted) throws IOException {
         String lines = MEMBERS
                 + ' '
                 + words(noted.members)
                 + '\n'
                 + (noted.empty.isEmpty() ? "" : EMPTY + ' ' + words(noted.empty) + '\n');
-        String path = folder + '/' + LogFolder.MEMBERS;
-        try (DiskFile file = disk.openNew(path + TEMPORARY)) {
-            file.write(0, ByteBuffer.wrap((lines + checksumLine(lines)).getBytes(StandardCharsets.UTF_8)));
-            file.force();
-        }
-        disk.rename(path + TEMPORARY, path);
-        disk.forceFolder(folder);
-    }
-
-    private static String checksumLine(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.UTF_8));
-        return CHECKSUM + HexFormat.of().toHexDigits((int) crc.getValue()) + '\n';
+        new NoteFile(disk, folder, LogFolder.MEMBERS).write(lines);
     }
 }

@@ -63,6 +63,21 @@ public record Metadata(
                 identity, newIncarnation, 0, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
+    /** See {@link Identity#switchIndex}. */
+    public Metadata withSwitchAt(long index) {
+        return new Metadata(
+                identity.withSwitchAt(index),
+                incarnation,
+                bootCount,
+                hardState,
+                committed,
+                tagsLostUpTo,
+                logStart,
+                install,
+                peers,
+                write);
+    }
+
     public Metadata withCommitted(long index) {
         return new Metadata(
                 identity, incarnation, bootCount, hardState, index, tagsLostUpTo, logStart, install, peers, write);

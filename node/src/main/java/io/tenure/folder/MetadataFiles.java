@@ -109,6 +109,14 @@ public final class MetadataFiles {
         return next;
     }
 
+    /**
+     * Has both copies say that the switch of formats is at {@code index}, before that line or a later snapshot is put in the folder; or with 0
+     * that there is none, after the line is gone for good. Returns what they say.
+     */
+    public Metadata writeSwitch(Metadata metadata, long index) throws IOException {
+        return metadata.identity().switchIndex() == index ? metadata : write(metadata.withSwitchAt(index));
+    }
+
     /** Writes the older copy only, for news whose loss harms nobody. Returns what it wrote. */
     public Metadata note(Metadata metadata) throws IOException {
         Metadata next = metadata.next();

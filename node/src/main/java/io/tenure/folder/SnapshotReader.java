@@ -2,10 +2,14 @@ package io.tenure.folder;
 
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFile;
+import io.tenure.entry.Format;
+import io.tenure.entry.KeyOrder;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineFormat;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.MalformedLineException;
+import io.tenure.handoff.Receipt;
+import io.tenure.handoff.Receipts;
 import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotVisitor;
@@ -80,6 +84,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private int headerLines;
     private long[] header = new long[5];
+    private long switchIndex;
     private EntryId last = EntryId.NONE;
     private long values;
     private long claimedValues;
@@ -319,13 +324,8 @@ public final class SnapshotReader implements AutoCloseable {
         if (headerLines < header.length) {
             readHeaderLine(textOf(start, end), visitor);
         } else if (startsWith(start, SnapshotWriter.SET)) {
-            try {
-                parser.parseValue(bytes, start, end - start);
-            } catch (MalformedLineException e) {
-                throw damaged(e.getMessage());
-            }
-            byte[] keyValue = parser.keyValue();
-            if (lastValue != null && KeyValue.compareKeys(lastValue, keyValue) >= 0) {
+            byte[] keyValue = value(start, end);
+            if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
                 throw damaged("the key does not follow the one before");
             }
             lastValue = keyValue;
@@ -338,11 +338,32 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
+    private byte[] value(int start, int end) {
+        try {
+            if (switchIndex == 0) {
+                parser.parseValue(bytes, start, end - start);
+                return parser.keyValue();
+            }
+            parser.parse(bytes, start, end - start);
+        } catch (MalformedLineException e) {
+            throw damaged(e.getMessage());
+        }
+        // It stands where a line of the log has its term.
+        long revision = parser.term();
+        if (revision < switchIndex || revision > last.index()) {
+            throw damaged("a revision outside of " + switchIndex + ".." + last.index());
+        }
+        return KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
+    }
+
     private void readHeaderLine(String text, SnapshotVisitor visitor) {
         switch (headerLines) {
             case 0 -> {
-                if (!text.equals(SnapshotWriter.FIRST_LINE)) {
-                    throw damaged('"' + SnapshotWriter.FIRST_LINE + "\" expected, not \"" + text + '"');
+                if (text.equals(Format.SNAPSHOT + Format.LATEST)) {
+                    header = new long[header.length + 1];
+                } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
+                    throw damaged('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or " + Format.LATEST + ", not \""
+                            + text + '"');
                 }
             }
             case 1 -> {
@@ -354,24 +375,27 @@ public final class SnapshotReader implements AutoCloseable {
             }
             case 2 -> header[2] = mark(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
             case 3 -> header[3] = mark(text, SnapshotWriter.EVICTED, last.index());
+            case 4 -> header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
             default -> {
-                header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
-                headerLines++;
-                visitor.begin(header());
-                if (claimedValues > 0) {
-                    visitor.expect(claimedValues);
+                switchIndex = mark(text, SnapshotWriter.SWITCH, last.index());
+                if (switchIndex == 0) {
+                    throw damaged("no entry has index 0");
                 }
-                return;
             }
         }
-        headerLines++;
+        if (++headerLines == header.length) {
+            visitor.begin(header());
+            if (claimedValues > 0) {
+                visitor.expect(claimedValues);
+            }
+        }
     }
 
     private SnapshotHeader header() {
         if (headerLines < header.length) {
             throw damaged("the head of the file is not complete");
         }
-        return new SnapshotHeader(last, header[2], header[3], header[4]);
+        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex);
     }
 
     private long mark(String text, String word, long max) {
@@ -383,7 +407,10 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     private SessionRecord session(String text) {
-        long[] numbers = numbers(text, SnapshotWriter.SESSION);
+        String[] fields = fields(text, SnapshotWriter.SESSION);
+        List<Receipt> receipts =
+                switchIndex > 0 && text.indexOf(ReceiptText.START) > 0 ? takeReceipts(fields) : List.of();
+        long[] numbers = numbers(fields);
         if (numbers.length < 4) {
             throw damaged("a session of too few numbers");
         }
@@ -393,16 +420,42 @@ public final class SnapshotReader implements AutoCloseable {
                 throw damaged("a session with an index outside of 0.." + last.index());
             }
         }
-        List<Long> indexes = SessionRecord.indexesOf(numbers.length - 4, below -> numbers[4 + below]);
-        return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes);
+        List<Long> indexes = SessionRecord.listOf(numbers.length - 4, below -> numbers[4 + below]);
+        return new SessionRecord(numbers[0], numbers[1], numbers[2], numbers[3], indexes, receipts);
+    }
+
+    /** Takes them off the indexes among the fields of a session. */
+    private List<Receipt> takeReceipts(String[] fields) {
+        int count = Math.max(0, fields.length - 4);
+        Receipts receipts = new Receipts(count);
+        for (int below = 0; below < count; below++) {
+            String field = fields[4 + below];
+            int at = field.indexOf(ReceiptText.START);
+            if (at >= 0) {
+                Receipt receipt = ReceiptText.parse(field.substring(at));
+                if (receipt == null) {
+                    throw damaged("not an index with its receipt: \"" + field + '"');
+                }
+                receipts.set(below, receipt);
+                fields[4 + below] = field.substring(0, at);
+            }
+        }
+        return SessionRecord.listOf(count, receipts::get);
     }
 
     /** The numbers after {@code word}, each as {@link Long#toString} writes it. */
     private long[] numbers(String text, String word) {
+        return numbers(fields(text, word));
+    }
+
+    private String[] fields(String text, String word) {
         if (!text.startsWith(word)) {
             throw damaged('"' + word.strip() + "\" expected, not \"" + text + '"');
         }
-        String[] fields = text.substring(word.length()).split(" ", -1);
+        return text.substring(word.length()).split(" ", -1);
+    }
+
+    private long[] numbers(String[] fields) {
         long[] numbers = new long[fields.length];
         for (int i = 0; i < fields.length; i++) {
             try {

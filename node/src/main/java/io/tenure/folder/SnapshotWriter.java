@@ -2,13 +2,16 @@ package io.tenure.folder;
 
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFile;
+import io.tenure.entry.Format;
+import io.tenure.entry.KeyOrder;
 import io.tenure.entry.KeyValue;
+import io.tenure.entry.LineEncoder;
 import io.tenure.entry.LineFormat;
+import io.tenure.entry.Operation;
 import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
@@ -19,7 +22,7 @@ import java.util.zip.CRC32C;
  * its own work; the two share no state and no file.
  *
  * <p>Bytes are written in pieces of {@value #PIECE_BYTES}, and forced after each, so that no force of the log has to
- * wait for a large one. A value whose characters are plain leaves no garbage.
+ * wait for a large one.
  *
  * <p>An error of the disk is final for this file only: close it and, later, begin a new one.
  */
@@ -27,7 +30,7 @@ public final class SnapshotWriter implements AutoCloseable {
     /** Name of the file until it is adopted. */
     public static final String TEMPORARY = "snapshot.tmp";
 
-    static final String FIRST_LINE = "tenure-snapshot 1";
+    static final String SWITCH = "switchIndex ";
     static final String LAST = "last ";
     static final String LEASE = "leasePromisedMillisMax ";
     static final String EVICTED = "evictedUpTo ";
@@ -43,6 +46,8 @@ public final class SnapshotWriter implements AutoCloseable {
     private final Disk disk;
     private final String path;
     private final DiskFile file;
+    private final long switchIndex;
+    private final LineEncoder encoder = new LineEncoder();
     private final CRC32C partCrc = new CRC32C();
     private final CRC32C wholeCrc = new CRC32C();
 
@@ -64,7 +69,10 @@ public final class SnapshotWriter implements AutoCloseable {
         this.disk = disk;
         this.path = folder + '/' + TEMPORARY;
         file = disk.openNew(path);
-        ascii(FIRST_LINE).line();
+        switchIndex = header.switchIndex();
+        ascii(Format.SNAPSHOT)
+                .number(switchIndex == 0 ? Format.FIRST : Format.LATEST)
+                .line();
         ascii(LAST)
                 .number(header.last().index())
                 .ascii(" ")
@@ -73,6 +81,9 @@ public final class SnapshotWriter implements AutoCloseable {
         ascii(LEASE).number(header.leasePromisedMillisMax()).line();
         ascii(EVICTED).number(header.evictedUpTo()).line();
         ascii(TAGS_LOST).number(header.tagsLostUpTo()).line();
+        if (switchIndex > 0) {
+            ascii(SWITCH).number(switchIndex).line();
+        }
     }
 
     /** Adds a session; all of them come before the first value. */
@@ -84,8 +95,11 @@ public final class SnapshotWriter implements AutoCloseable {
         ascii(" ").number(session.forgottenUpTo());
         ascii(" ").number(session.highest());
         ascii(" ").number(session.lastIndex());
-        for (long index : session.indexes()) {
-            ascii(" ").number(index);
+        for (int below = 0; below < session.indexes().size(); below++) {
+            ascii(" ").number(session.indexes().get(below));
+            if (!session.receipts().isEmpty()) {
+                ascii(ReceiptText.of(session.receipts().get(below)));
+            }
         }
         line();
         endPiece();
@@ -94,17 +108,24 @@ public final class SnapshotWriter implements AutoCloseable {
     /**
      * Adds a value.
      *
-     * @param keyValue a {@link KeyValue}, its key larger than the one before, as {@link KeyValue#compareKeys} has it
+     * @param keyValue a {@link KeyValue}, its key larger than the one before, as {@link KeyOrder#ofSnapshot} has it
      */
     public void value(byte[] keyValue) throws IOException {
-        if (lastValue != null && KeyValue.compareKeys(lastValue, keyValue) >= 0) {
+        if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
             throw new IllegalArgumentException(
                     "keys must ascend; this one does not: " + LineFormat.escape(KeyValue.key(keyValue)));
         }
         lastValue = keyValue;
         int valueStart = KeyValue.valueStart(keyValue);
         ascii(SET).field(keyValue, KeyValue.keyStart(), valueStart);
-        ascii(" ").field(keyValue, valueStart, keyValue.length).line();
+        ascii(" ").field(keyValue, valueStart, keyValue.length);
+        if (KeyValue.deadlineMillis(keyValue) > 0) {
+            ascii(" ").ascii(Operation.UNTIL).number(KeyValue.deadlineMillis(keyValue));
+        }
+        if (switchIndex > 0) {
+            ascii(" ").number(Math.max(switchIndex, KeyValue.revision(keyValue)));
+        }
+        line();
         values++;
         endPiece();
     }
@@ -195,8 +216,7 @@ public final class SnapshotWriter implements AutoCloseable {
         if (from < to && LineFormat.endOfPlain(bytes, from, to) == to) {
             add(bytes, from, to);
         } else {
-            byte[] escaped = LineFormat.escape(new String(bytes, from, to - from, StandardCharsets.UTF_8))
-                    .getBytes(StandardCharsets.UTF_8);
+            byte[] escaped = encoder.escape(bytes, from, to);
             add(escaped, 0, escaped.length);
         }
         return this;

@@ -16,6 +16,7 @@ import java.util.List;
  * @param install last entry of a snapshot that has taken the place of all before, or null
  * @param snapshot a snapshot to begin after {@code entries}, or null
  * @param writes tickets to answer; their entries are among these or earlier ones
+ * @param verdicts the same for transactions
  * @param reads reads to answer from the state after {@code entries}
  */
 public record ApplyBatch(
@@ -27,7 +28,8 @@ public record ApplyBatch(
         List<Entry> entries,
         SnapshotOrder snapshot,
         List<Output.Ready> writes,
+        List<Answer> verdicts,
         List<Read> reads) {
     /** A read that ReadIndex has confirmed; {@code index} is applied by the time it is answered. */
-    public record Read(long ticket, String key, long index) {}
+    public record Read(long ticket, List<byte[]> keys, long index) {}
 }

@@ -1,15 +1,16 @@
 package io.tenure.handoff;
 
 import io.tenure.raft.Outcome;
+import java.util.List;
 
 /**
  * Answer to a ticket, on its way to the network thread.
  *
  * @param index of a write: its log index; of a read: an index that the answer reflects; of a session: its birth index
  * @param session the session issued, if one was asked for
- * @param value of a read: the value, or null if absent
+ * @param found of a read: each key as {@link StoreReader#find} has it; else null
  */
-public record Reply(long ticket, Outcome outcome, long term, int leader, long index, long session, String value)
+public record Reply(long ticket, Outcome outcome, long term, int leader, long index, long session, List<byte[]> found)
         implements Answer {
     /** No leader known. */
     public static final int NO_LEADER = -1;

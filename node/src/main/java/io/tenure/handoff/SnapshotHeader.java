@@ -9,5 +9,17 @@ import io.tenure.raft.EntryId;
  * @param leasePromisedMillisMax longest lease that the node which wrote it may have owed then
  * @param evictedUpTo mark of evicted sessions, at most {@code last.index()}
  * @param tagsLostUpTo mark of lost tags, at most {@code last.index()}
+ * @param switchIndex where the log has its switch of formats; 0 if it has none up to {@code last}
  */
-public record SnapshotHeader(EntryId last, long leasePromisedMillisMax, long evictedUpTo, long tagsLostUpTo) {}
+public record SnapshotHeader(
+        EntryId last, long leasePromisedMillisMax, long evictedUpTo, long tagsLostUpTo, long switchIndex) {
+    /** Before the switch of formats. */
+    public SnapshotHeader(EntryId last, long leasePromisedMillisMax, long evictedUpTo, long tagsLostUpTo) {
+        this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, 0);
+    }
+
+    /** The same with the switch there. */
+    public SnapshotHeader withSwitchAt(long index) {
+        return new SnapshotHeader(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, index);
+    }
+}

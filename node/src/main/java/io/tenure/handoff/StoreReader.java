@@ -6,10 +6,20 @@ public interface StoreReader {
     long appliedIndex();
 
     /**
-     * The key, given in UTF-8, and its value in one array as {@code io.tenure.entry.KeyValue} says, which nobody may write to;
+     * The key and its value in one array as {@code io.tenure.entry.KeyValue} says, which nobody may write to;
      * null if it is absent.
      */
     byte[] find(byte[] key);
+
+    /** Goes up before the first change of a transaction and after its last; to be noted before {@link #find}, for {@link #isWhole}. */
+    default long transactionMark() {
+        return 0;
+    }
+
+    /** Whether no transaction was half applied since {@code mark}. Else a reader might see one of its keys new, and then another one old. */
+    default boolean isWhole(long mark) {
+        return mark % 2 == 0 && transactionMark() == mark;
+    }
 
     /** Nothing after this index is in what {@link #find} has returned before; entries up to it may be missing. */
     default long reflectedIndex() {

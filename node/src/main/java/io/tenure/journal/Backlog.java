@@ -1,6 +1,7 @@
 package io.tenure.journal;
 
 import io.tenure.disk.DiskFullException;
+import io.tenure.entry.Format;
 import io.tenure.folder.LogFolder;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -18,6 +19,8 @@ import java.util.List;
 final class Backlog {
     /** With less room than this, the log does not roll. */
     private static final long ROLL_BYTES_MIN = 64 << 10;
+
+    private static final long EARLY_ROLL_BYTES_MIN = 16 << 10;
 
     /** A step of a write other than appending. */
     @FunctionalInterface
@@ -54,7 +57,7 @@ final class Backlog {
      *
      * @throws DiskFullException if there is no room; the same call goes on from there
      */
-    void writeEntries(Step<EntryId> install, Step<Long> truncate) throws IOException {
+    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<Long> noteSwitch) throws IOException {
         while (!waiting.isEmpty()) {
             Persist persist = waiting.peek();
             if (entriesTaken == 0 && persist.install() != null) {
@@ -65,7 +68,7 @@ final class Backlog {
                 flush();
                 truncate.take(persist.truncateFrom());
             }
-            append(persist);
+            append(persist, noteSwitch);
             hardState = persist.hardState() != null ? persist.hardState() : hardState;
             entriesTaken = 0;
             waiting.remove();
@@ -78,12 +81,22 @@ final class Backlog {
         return hardState;
     }
 
+    /** Goes on with a new pair before its time, if that is worth it and nothing waits. */
+    void rollEarly() throws IOException {
+        if (waiting.isEmpty()
+                && batch.count() == 0
+                && log.lastIndex() == log.forcedIndex()
+                && log.active().textBytes() >= EARLY_ROLL_BYTES_MIN) {
+            log.roll();
+        }
+    }
+
     /** All is done. */
     void end() {
         hardState = null;
     }
 
-    private void append(Persist persist) throws IOException {
+    private void append(Persist persist, Step<Long> noteSwitch) throws IOException {
         List<Entry> entries = persist.entries();
         if (entries.isEmpty()) {
             return;
@@ -99,6 +112,9 @@ final class Backlog {
             log.roll();
         }
         for (; entriesTaken < entries.size(); entriesTaken++) {
+            if (Format.isSwitch(entries.get(entriesTaken))) {
+                noteSwitch.take(persist.firstIndex() + entriesTaken);
+            }
             while (!batch.add(entries.get(entriesTaken), log.active(), log.forcedIndex())) {
                 log.write(batch);
             }

@@ -5,9 +5,11 @@ import io.tenure.folder.JournalException;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Stage;
+import io.tenure.raft.DiskRoom;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Watches whether the log stage's disk is full, that is, has less room left than the reserve. The reserve is for term,
@@ -26,22 +28,32 @@ public final class DiskWatch {
     private final String folder;
     private final Clock clock;
     private final long reserveBytes;
+    private final LongSupplier wayOutBytes;
     private final Consumer<DiskSpace> listener;
     private boolean looked;
     private boolean full;
+    private DiskRoom room = DiskRoom.PLENTY;
     private long lookAtNanos = Stage.NEVER;
 
     /**
      * Makes it for the disk that {@code folder} is on, which exists by the first look.
      *
-     * @param listener told when the disk becomes full, at each look while it is, and when it is no longer
+     * @param wayOutBytes see {@link DiskSpace}
+     * @param listener told when the disk becomes full or scarce, at each look while it is, and when its room changes
      */
-    public DiskWatch(Disk disk, String folder, Clock clock, long reserveBytes, Consumer<DiskSpace> listener) {
+    public DiskWatch(
+            Disk disk,
+            String folder,
+            Clock clock,
+            long reserveBytes,
+            LongSupplier wayOutBytes,
+            Consumer<DiskSpace> listener) {
         this.disk = disk;
         this.folder = folder;
         this.clock = clock;
         this.reserveBytes = reserveBytes;
         this.listener = listener;
+        this.wayOutBytes = wayOutBytes;
     }
 
     /**
@@ -49,25 +61,33 @@ public final class DiskWatch {
      *
      * @param wrote whether something has been written since the last time
      * @param refused whether the disk has no room for what is to be written, whatever it says
+     * @param isFreeing whether a snapshot is finished, and what it replaces is about to go: no moment to become scarce
      */
-    void look(boolean wrote, boolean refused) {
+    void look(boolean wrote, boolean refused, boolean isFreeing) {
         long now = clock.nanoTime();
         boolean due = !looked || wrote || (refused && !full) || now - lookAtNanos >= 0;
         if (!due) {
             return;
         }
         looked = true;
-        DiskSpace space = new DiskSpace(folder, now, refused ? 0 : usableBytes(), reserveBytes);
-        if (full || space.isFull()) {
+        DiskSpace space =
+                new DiskSpace(folder, now, refused ? 0 : usableBytes(), reserveBytes, wayOutBytes.getAsLong());
+        if (isShort() || space.isFull() || (space.room() != room && !isFreeing)) {
+            room = space.room();
             listener.accept(space);
         }
         full = space.isFull();
-        lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(full ? FULL_LOOK_MILLIS : LOOK_MILLIS);
+
+        lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_LOOK_MILLIS : LOOK_MILLIS);
     }
 
-    /** Whether there was less room than the reserve at the last look. */
-    boolean isFull() {
-        return full;
+    /** Whether it was full or scarce at the last look. */
+    boolean isShort() {
+        return full || isScarce();
+    }
+
+    boolean isScarce() {
+        return room == DiskRoom.SCARCE;
     }
 
     /** When the next look is due though nothing happens. */

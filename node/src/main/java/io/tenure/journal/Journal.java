@@ -3,6 +3,7 @@ package io.tenure.journal;
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFullException;
 import io.tenure.folder.DamagedException;
+import io.tenure.folder.FormatsFile;
 import io.tenure.folder.Identity;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.LogFolder;
@@ -18,6 +19,7 @@ import io.tenure.raft.SnapshotChunk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,6 +38,9 @@ public final class Journal implements AutoCloseable {
     private final Backlog backlog;
     private Metadata metadata;
     private boolean failed;
+
+    /** Of the snapshot that takes the place of the log. */
+    private long installedSwitchIndex;
 
     private Journal(LogFolder folder, JournalLimits limits, Closeable lock, Opening.Opened opened) {
         this.folder = folder;
@@ -104,7 +109,7 @@ public final class Journal implements AutoCloseable {
     public boolean finishWrite() {
         return run("write", () -> {
             try {
-                backlog.writeEntries(this::putInPlace, this::truncate);
+                backlog.writeEntries(this::putInPlace, this::truncate, this::noteSwitch);
                 if (backlog.hardState() != null) {
                     metadata = metadataFiles.write(metadata.withHardState(backlog.hardState()));
                 }
@@ -189,6 +194,16 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /** Notes which formats the peers allow, unless {@code file} says so already; if the disk is full, the next time. */
+    void noteFormats(FormatsFile file, Map<Integer, Integer> allowed) {
+        if (!allowed.equals(file.noted())) {
+            noteIfRoom("note the formats of the peers", () -> {
+                file.write(allowed);
+                return metadata;
+            });
+        }
+    }
+
     /** Position of the last entry that is in the log files no more; {@link EntryId#NONE} if all are there. */
     public EntryId base() {
         return metadata.logStart().base();
@@ -257,6 +272,14 @@ public final class Journal implements AutoCloseable {
     public long firstIndexKeeping(long bytes, long heldBytes) {
         long bound = log.firstIndexKeeping(bytes + Math.max(heldBytes, 2 * snapshots.largestSending()));
         return Math.min(log.firstIndexKeeping(bytes), Math.max(bound, snapshots.oldestSending() + 1));
+    }
+
+    /** Has the next snapshot free all of the log so far: only pairs that are rolled can be deleted. */
+    void rollEarly() {
+        noteIfRoom("roll the log", () -> {
+            backlog.rollEarly();
+            return metadata;
+        });
     }
 
     /** From where on to keep the log so that {@link #compact} deletes about so much text, and one pair at least. */
@@ -397,6 +420,13 @@ public final class Journal implements AutoCloseable {
         }
         log.verify(from - 1);
         log.truncate(from);
+        if (from <= metadata.identity().switchIndex()) {
+            noteSwitch(0);
+        }
+    }
+
+    private void noteSwitch(long index) throws IOException {
+        metadata = metadataFiles.writeSwitch(metadata, index);
     }
 
     private void putInPlace(EntryId last) throws IOException {
@@ -404,10 +434,14 @@ public final class Journal implements AutoCloseable {
             if (!last.equals(snapshots.verified())) {
                 throw new IllegalStateException("installation of " + last + "; verified is " + snapshots.verified());
             }
+            installedSwitchIndex = snapshots.verify().header().switchIndex();
+            if (installedSwitchIndex > 0) {
+                noteSwitch(installedSwitchIndex);
+            }
             metadata = metadataFiles.write(metadata.withInstall(last));
             snapshots.install();
         }
         log.reset(LogStart.after(last));
-        metadata = metadataFiles.write(metadata.withInstalled());
+        metadata = metadataFiles.write(metadata.withInstalled().withSwitchAt(installedSwitchIndex));
     }
 }

@@ -1,13 +1,16 @@
 package io.tenure.journal;
 
+import io.tenure.folder.FormatsFile;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.handoff.Stage;
 import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.peer.KnownPeer;
+import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
@@ -68,6 +71,10 @@ public final class LogAgent implements Stage {
 
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
+
+    /** The snapshot after which the log was rolled, since the disk has been scarce; else null. */
+    private EntryId rolledAfter;
+
     private long indexDueNanos = NEVER;
     private long commitDueNanos = NEVER;
     /** When to go on with the group that the disk had no room for. */
@@ -119,7 +126,9 @@ public final class LogAgent implements Stage {
             Supplier<List<KnownPeer>> known,
             Consumer<List<KnownPeer>> noted,
             PeerRepairs repairs,
-            Consumer<PeerRepairs.Answer> answered) {}
+            Consumer<PeerRepairs.Answer> answered,
+            MemberFormats formats,
+            FormatsFile formatsFile) {}
 
     /** Has the metadata written anew in the next turn. Any thread. */
     public void mendMetadata() {
@@ -136,11 +145,17 @@ public final class LogAgent implements Stage {
         long commit = commitIndex.getAsLong();
         boolean waited = !group.isEmpty();
         int taken = writeGroup();
-        space.look(taken > 0, !group.isEmpty());
+        space.look(taken > 0, !group.isEmpty(), snapshots.isFreeing());
+        if (!space.isScarce()) {
+            rolledAfter = null;
+        } else if (!journal.snapshot().equals(rolledAfter)) {
+            rolledAfter = journal.snapshot();
+            journal.rollEarly();
+        }
         int read = diskTasks.drain(this::doTask, TURN_COUNT_MAX);
         read += peers.repairs().drainQuestions(question -> peers.answered().accept(repairs.read(question)));
         // Even while a group waits for room: compaction makes some.
-        read += snapshots.adopt(space.isFull());
+        read += snapshots.adopt(space.isShort());
         snapshots.dropNeedless();
         if (metadataIsBad) {
             metadataIsBad = false;
@@ -153,6 +168,7 @@ public final class LogAgent implements Stage {
     }
 
     private void notePeers() {
+        journal.noteFormats(peers.formatsFile(), peers.formats().ofPeers());
         List<KnownPeer> known = peers.known().get();
         if (!known.equals(journal.notedPeers())) {
             journal.notePeers(known);

@@ -2,6 +2,7 @@ package io.tenure.journal;
 
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFile;
+import io.tenure.entry.Format;
 import io.tenure.folder.DamagedException;
 import io.tenure.folder.FolderWalk;
 import io.tenure.folder.Identity;
@@ -59,6 +60,7 @@ final class Opening {
     private SnapshotHeader snapshot = NO_SNAPSHOT;
     private long commitIndex;
     private long tagsLostUpTo;
+    private long switchIndex;
 
     /** What was found in the pair that was read last, in the end the current one. */
     private SegmentScan.Result found;
@@ -88,7 +90,7 @@ final class Opening {
         metadata = metadataFiles.read();
         if (metadata == null) {
             metadata = begin();
-        } else if (!metadata.identity().equals(identity)) {
+        } else if (!metadata.identity().plain().equals(identity)) {
             throw JournalException.foreign(folder.path(), metadata.identity(), identity);
         } else {
             tellOfBadMetadata();
@@ -97,6 +99,7 @@ final class Opening {
         folder.finishSteps(metadata);
         tagsLostUpTo = metadata.tagsLostUpTo();
         readSnapshot();
+        switchIndex = snapshot.switchIndex();
         log = new RaftLog(metadata.logStart().base());
         commitIndex = Math.max(metadata.committed(), snapshot.last().index());
         walk.readLog(metadata, commitIndex, Loading::new);
@@ -107,8 +110,8 @@ final class Opening {
         }
         folder.createFiles();
         boot();
-        return new Opened(
-                metadata, metadataFiles, recoverTail(), new SnapshotFiles(disk, folder, snapshot.last()), recovery());
+        LogFiles files = recoverTail();
+        return new Opened(metadata, metadataFiles, files, new SnapshotFiles(disk, folder, snapshot.last()), recovery());
     }
 
     /**
@@ -134,6 +137,8 @@ final class Opening {
             folder.deleteRolled(metadata.logStart().base().index());
             folder.deleteLeftovers();
             folder.forceNames();
+            // The line of a switch may have been cut, or never written.
+            metadata = metadataFiles.writeSwitch(metadata, switchIndex);
             return new LogFiles(disk, folder, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
             JournalException.closeAfter(e, text, index);
@@ -235,7 +240,9 @@ final class Opening {
 
         @Override
         public void entry(long index, Entry entry, boolean recordLost) {
-            boolean isWrite = entry.kind() == Entry.Kind.WRITE;
+            switchIndex = Format.isSwitch(entry) ? index : switchIndex;
+            boolean isWrite = entry.kind() == Entry.Kind.WRITE
+                    || (switchIndex > 0 && !entry.opensTerm(log.last().term()));
             if (isWrite && recordLost) {
                 tagsLostUpTo = Math.max(tagsLostUpTo, index);
             }

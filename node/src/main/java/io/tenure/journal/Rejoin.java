@@ -150,7 +150,7 @@ public final class Rejoin {
         if (last == null) {
             return;
         }
-        if (!last.identity().equals(identity)) {
+        if (!last.identity().plain().equals(identity)) {
             throw JournalException.foreign(folder, last.identity(), identity);
         }
         leaseMillisMax = Math.max(leaseMillisMax, last.hardState().leasePromisedMillisMax());

@@ -55,10 +55,10 @@ final class SnapshotWork {
     /**
      * Adopts what was written, once the log has forced all that it includes, and compacts the log.
      *
-     * @param diskFull whether there is no room to keep log for followers that lag
+     * @param isDiskShort whether there is no room to keep log for followers that lag
      * @return how much was done
      */
-    int adopt(boolean diskFull) {
+    int adopt(boolean isDiskShort) {
         int taken = finished != null ? 0 : written.drain(each -> finished = each, 1);
         if (finished == null) {
             return taken;
@@ -70,11 +70,11 @@ final class SnapshotWork {
             }
         }
         if (adopted) {
-            if (!diskFull && dropAtNanos != Stage.NEVER && clock.nanoTime() - dropAtNanos < 0) {
+            if (!isDiskShort && dropAtNanos != Stage.NEVER && clock.nanoTime() - dropAtNanos < 0) {
                 return taken;
             }
             dropAtNanos = Stage.NEVER;
-            long keepFrom = journal.firstIndexKeeping(diskFull ? 0 : keepLogBytes, HELD_LOG_BYTES);
+            long keepFrom = journal.firstIndexKeeping(isDiskShort ? 0 : keepLogBytes, HELD_LOG_BYTES);
             long stepTo = journal.firstIndexDropping(DROPPED_BYTES_A_TURN);
             if (journal.compact(Math.min(keepFrom, stepTo)) == null) {
                 return taken; // The next one is not ordered before, so the room that this frees is not put off for it.
@@ -88,6 +88,10 @@ final class SnapshotWork {
         finished = null;
         adopted = false;
         return 1;
+    }
+
+    boolean isFreeing() {
+        return finished != null || !written.isEmpty();
     }
 
     /** When compaction goes on. */

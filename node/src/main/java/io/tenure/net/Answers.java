@@ -1,8 +1,8 @@
 package io.tenure.net;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.KeyValue;
+import io.tenure.handoff.Answer;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.NodeStatus;
@@ -10,6 +10,8 @@ import io.tenure.handoff.Placement;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.StoreReader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.Outcome;
@@ -17,6 +19,7 @@ import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -79,18 +82,15 @@ final class Answers {
                 .build();
     }
 
-    ClientReply leaseRead(long requestId, LeaseRead read) {
+    ClientReply leaseRead(long requestId, Tickets.Shape shape, LeaseRead read) {
         ClientReply.Builder reply = answer(requestId, Outcome.DONE, read.term(), cluster.nodeId());
-        return withKeyValue(reply, read.keyValue()).setIndex(read.index()).build();
+        return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
     }
 
-    ClientReply localRead(long requestId, LocalRead read) {
+    ClientReply localRead(long requestId, Tickets.Shape shape, LocalRead read) {
         NodeStatus status = status();
         ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());
-        return withKeyValue(reply, read.keyValue())
-                .setIndex(read.index())
-                .setAgeMillis(read.ageMillis())
-                .build();
+        return withKeyValue(reply.setIndex(read.index()).setAgeMillis(read.ageMillis()), shape, read.keyValue());
     }
 
     /** No leader says that the data are as new as they must be, and by themselves they are not. */
@@ -102,31 +102,49 @@ final class Answers {
         return refused(requestId, new Told(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
     }
 
-    private static ClientReply.Builder withValue(ClientReply.Builder answer, String value) {
-        return value == null ? answer : answer.setFound(true).setValue(ByteString.copyFromUtf8(value));
-    }
-
-    private static ClientReply.Builder withKeyValue(ClientReply.Builder reply, byte[] keyValue) {
-        if (keyValue != null) {
-            // Not copied: the array of the store never changes.
-            int start = KeyValue.valueStart(keyValue);
-            reply.setFound(true).setValue(UnsafeByteOperations.unsafeWrap(keyValue, start, keyValue.length - start));
+    private ClientReply withFound(ClientReply.Builder reply, Tickets.Shape shape, List<byte[]> found) {
+        if (shape != Tickets.Shape.MANY) {
+            return withKeyValue(reply, shape, found.get(0));
         }
-        return reply;
+        found.forEach(keyValue -> reply.addVersions(VerdictCodec.version(keyValue)));
+        return reply.build();
     }
 
-    ClientReply of(long requestId, Tickets.Kind kind, Reply reply) {
+    private ClientReply withKeyValue(ClientReply.Builder reply, Tickets.Shape shape, byte[] keyValue) {
+        if (keyValue == null) {
+            return reply.build();
+        }
+        ByteString value = VerdictCodec.value(keyValue);
+        // Only a key with a revision can hold anything but text.
+        if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !value.isValidUtf8()) {
+            return invalid(
+                    reply.getId(),
+                    "the value of key \"" + OneLine.of(KeyValue.key(keyValue), Limits.REASON_CHARS_MAX)
+                            + "\" is not valid UTF-8; read it as bytes (getBytes, kv get --raw)");
+        }
+        return reply.setFound(true)
+                .setValue(value)
+                .setRevision(KeyValue.revision(keyValue))
+                .build();
+    }
+
+    ClientReply judged(long requestId, Answer.Judged judged) {
+        return answer(requestId, Outcome.DONE, judged.term(), judged.leader())
+                .setIndex(judged.index())
+                .setTransaction(VerdictCodec.encode(judged.verdict(), judged.index()))
+                .build();
+    }
+
+    ClientReply of(long requestId, Tickets.Kind kind, Tickets.Shape shape, Reply reply) {
         if (reply.outcome() != io.tenure.raft.Outcome.DONE) {
             return refused(requestId, told(reply.outcome()), reply.term(), reply.leader());
         }
         ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
         return switch (kind) {
             case GET_SESSION ->
-                withValue(answer.setIndex(reply.index()), reply.value())
-                        .setAgeMillis(LocalRead.UNKNOWN_AGE)
-                        .build();
-            case WRITE, GET, GET_BOUNDED ->
-                withValue(answer.setIndex(reply.index()), reply.value()).build();
+                withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
+            case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
+            case WRITE -> answer.setIndex(reply.index()).build();
             case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
             case OPEN_SESSION ->
                 answer.setSession(SessionOpened.newBuilder()
@@ -235,7 +253,9 @@ final class Answers {
 
     /** What keeps the node from taking all writes; empty if nothing does. */
     private static String trouble(NodeStatus status) {
-        String disk = status.disk().isFull() ? status.disk().toString() : "";
+        String disk = status.disk().isFull() || status.disk().isScarce()
+                ? status.disk().toString()
+                : "";
         String memory = status.memory().isScant() ? status.memory().toString() : "";
         return joined(disk, memory);
     }

@@ -2,6 +2,7 @@ package io.tenure.net;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.entry.SessionTag;
 import io.tenure.entry.TaggedLines;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Batch;
@@ -155,9 +156,9 @@ final class BatchCodec {
     private static void check(int i, Entry entry) throws MalformedFrameException {
         long session = entry.session();
         long number = entry.number();
-        boolean noOp = entry.kind() == Entry.Kind.NO_OP;
+        boolean noOp = entry.keyHash() == Entry.NO_KEY;
         checkLine(i, entry.bytes(), entry.offset(), entry.offset() + entry.length(), entry.term(), noOp);
-        if (noOp && session != Entry.NO_SESSION) {
+        if (noOp && session != Entry.NO_SESSION && !SessionTag.isJudged(session)) {
             throw malformed(i, "a NO-OP with a session");
         }
         if (session == Entry.NO_SESSION ? number != 0 : number <= 0) {

@@ -1,14 +1,19 @@
 package io.tenure.net;
 
+import io.tenure.entry.Operation;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.Stage;
 import io.tenure.handoff.WritesDone;
 import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransferRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
@@ -19,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
 /**
@@ -106,6 +112,8 @@ public final class ClientGateway implements Stage {
         }
         switch (request.getOperationCase()) {
             case GET -> onGet(client, id, request.getGet(), requests.keyRead());
+            case GET_MANY -> onGetMany(client, request);
+            case TRANSACTION -> onTransaction(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case STATUS -> onStatus(client, id, request.getStatus());
@@ -136,6 +144,7 @@ public final class ClientGateway implements Stage {
 
     private void onGet(Client client, long id, GetRequest get, byte[] key) {
         ReadMode mode = get.getMode();
+        Tickets.Shape shape = get.getAnyBytes() ? Tickets.Shape.BYTES : Tickets.Shape.TEXT;
         if (leads()) {
             client.reads += Requests.needsLeader(mode) ? 1 : 0;
             if (listener.takesNext()) {
@@ -144,19 +153,67 @@ public final class ClientGateway implements Stage {
         }
         boolean byLease = mode == ReadMode.LEASE || mode == ReadMode.FOLLOWER || mode == ReadMode.BOUNDED;
         if (byLease && leaseRead.read(key)) {
-            client.connection.send(answers.leaseRead(id, leaseRead));
+            client.connection.send(answers.leaseRead(id, shape, leaseRead));
             return;
         }
         boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
         long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
         if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
-            client.connection.send(answers.localRead(id, localRead));
+            client.connection.send(answers.localRead(id, shape, localRead));
             return;
         }
         long ticket = take(client, id, kindOf(mode));
         if (ticket != Tickets.NONE) {
+            tickets.setShape(ticket, shape);
             handOver(client, id, ticket, ring.offerRead(ticket, mode, get.getLeastIndex(), key));
         }
+    }
+
+    /** The applier reads them, between two batches. */
+    private void onGetMany(Client client, ClientRequest request) {
+        GetManyRequest get = request.getGetMany();
+        if (leads()) {
+            client.reads += Requests.needsLeader(get.getMode()) ? 1 : 0;
+            for (int i = 0; i < get.getKeysCount() && listener.takesNext(); i++) {
+                listener.received("GET", get.getKeys(i).toStringUtf8(), null);
+            }
+        }
+        long ticket = take(
+                client,
+                request.getId(),
+                get.getMode() == ReadMode.SESSION ? Tickets.Kind.GET_SESSION : Tickets.Kind.GET);
+        if (ticket != Tickets.NONE) {
+            tickets.setShape(ticket, Tickets.Shape.MANY);
+            handOver(client, request.getId(), ticket, ring.offer(ticket, request));
+        }
+    }
+
+    private void onTransaction(Client client, ClientRequest request) {
+        if (leads()) {
+            client.writes++;
+            List<KeyStep> steps = request.getTransaction().getStepsList();
+            for (int i = 0; i < steps.size() && listener.takesNext(); i++) {
+                tell(steps.get(i));
+            }
+        }
+        long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
+        if (ticket != Tickets.NONE) {
+            handOver(client, request.getId(), ticket, ring.offer(ticket, request));
+        }
+    }
+
+    private void tell(KeyStep step) {
+        String value = switch (step.getKind()) {
+            case SET, APPEND, ADD_DECIMAL -> step.getValue().toStringUtf8();
+            case ADD -> Long.toString(step.getAmount());
+            default -> null;
+        };
+        listener.received(
+                step.getKind() == StepKind.DELETE
+                        ? Operation.DEL.word()
+                        : step.getKind().name(),
+                step.getKey().toStringUtf8(),
+                value);
     }
 
     private static Tickets.Kind kindOf(ReadMode mode) {
@@ -291,6 +348,10 @@ public final class ClientGateway implements Stage {
             for (int i = 0; i < writes.size(); i++) {
                 onWritten(done, writes.get(i));
             }
+        } else if (answer instanceof Answer.Judged judged) {
+            send(judged.ticket(), slot -> answers.judged(tickets.requestId(slot), judged));
+        } else if (answer instanceof Answer.Invalid invalid) {
+            send(invalid.ticket(), slot -> answers.invalid(tickets.requestId(slot), invalid.reason()));
         } else {
             onReply((Reply) answer);
         }
@@ -313,20 +374,27 @@ public final class ClientGateway implements Stage {
     }
 
     private void onReply(Reply reply) {
-        int slot = tickets.find(reply.ticket());
+        send(reply.ticket(), slot -> {
+            long requestId = tickets.requestId(slot);
+            Tickets.Kind kind = tickets.kind(slot);
+            boolean tooOld = kind == Tickets.Kind.GET_BOUNDED && reply.outcome() == Outcome.LEADER_SILENT;
+            return tooOld
+                    ? answers.tooOld(requestId, reply, localRead.ageMillisNow())
+                    : answers.of(requestId, kind, tickets.shape(slot), reply);
+        });
+    }
+
+    /** Gives a ticket back, and its client the answer, if that is still there. */
+    private void send(long ticket, IntFunction<ClientReply> answerOfSlot) {
+        int slot = tickets.find(ticket);
         if (slot < 0) {
             return;
         }
         Client client = tickets.client(slot);
-        long requestId = tickets.requestId(slot);
-        Tickets.Kind kind = tickets.kind(slot);
+        ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
         tickets.release(slot);
-        if (!client.closed) {
-            boolean tooOld = kind == Tickets.Kind.GET_BOUNDED && reply.outcome() == Outcome.LEADER_SILENT;
-            client.connection.send(
-                    tooOld
-                            ? answers.tooOld(requestId, reply, localRead.ageMillisNow())
-                            : answers.of(requestId, kind, reply));
+        if (answer != null) {
+            client.connection.send(answer);
             noteAnswered(client);
         }
     }

@@ -1,11 +1,17 @@
 package io.tenure.net;
 
 import io.tenure.entry.Operation;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -19,6 +25,12 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  */
 public final class ClientRing {
     private static final int OPEN_SESSION = 1;
+
+    /** Keeps the place of a request that waits in {@link #parsed}. */
+    private static final int PARSED = 2;
+
+    /** What a key takes of memory in a parsed request, beside its bytes. */
+    private static final int PARSED_KEY_BYTES = 128;
     /** A read has this type and the number of its mode on the wire, a write the other and the place of its operation. */
     private static final int READ = 0x100;
 
@@ -37,7 +49,14 @@ public final class ClientRing {
 
     private static final List<Operation> OPERATIONS = List.of(Operation.values());
 
+    private record Parsed(long ticket, ClientRequest request, long bytes) {}
+
     private final ManyToOneRingBuffer ring;
+
+    /** Requests of many parts, which are not worth writing out and parsing again; as many bytes of them as the ring has. */
+    private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
+
+    private final AtomicLong parsedBytes = new AtomicLong();
     /** Taken out last. */
     private final Write taken = new Write();
 
@@ -47,7 +66,10 @@ public final class ClientRing {
         void onWrite(long ticket, Write write);
 
         /** A read that was not answered on the spot; {@code leastIndex} as in {@code GetRequest}. */
-        void onRead(long ticket, ReadMode mode, long leastIndex, String key);
+        void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys);
+
+        /** A transaction that is well-formed. */
+        void onTransaction(long ticket, TransactionRequest transaction);
 
         /** A client wants a session. */
         void onOpenSession(long ticket);
@@ -102,6 +124,22 @@ public final class ClientRing {
         return true;
     }
 
+    /** Puts a transaction in, or a read of many keys; false if there is no room. */
+    public boolean offer(long ticket, ClientRequest request) {
+        long keys = request.hasTransaction()
+                ? Transactions.keys(request.getTransaction()).size()
+                : request.getGetMany().getKeysCount();
+        long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
+        int at = parsedBytes.get() < ring.capacity() ? ring.tryClaim(PARSED, Long.BYTES) : -1;
+        if (at < 0) {
+            return false;
+        }
+        parsedBytes.addAndGet(bytes);
+        parsed.add(new Parsed(ticket, request, bytes));
+        ring.commit(at);
+        return true;
+    }
+
     /** Only who answers from what it has applied needs an index. */
     private static int headerOf(ReadMode mode) {
         return Requests.needsLeader(mode) ? READ_HEADER : READ_HERE_HEADER;
@@ -147,9 +185,25 @@ public final class ClientRing {
             long leastIndex = header == READ_HERE_HEADER ? buffer.getLong(at + LEAST_INDEX) : 0;
             byte[] key = new byte[length - header];
             buffer.getBytes(at + header, key);
-            handler.onRead(ticket, mode, leastIndex, new String(key, StandardCharsets.UTF_8));
+            handler.onRead(ticket, mode, leastIndex, List.of(key));
+        } else if (type == PARSED) {
+            deliver(handler, parsed.remove());
         } else {
             handler.onOpenSession(ticket);
+        }
+    }
+
+    private void deliver(Handler handler, Parsed next) {
+        parsedBytes.addAndGet(-next.bytes);
+        if (next.request.hasTransaction()) {
+            handler.onTransaction(next.ticket, next.request.getTransaction());
+        } else {
+            GetManyRequest get = next.request.getGetMany();
+            handler.onRead(
+                    next.ticket,
+                    get.getMode(),
+                    get.getLeastIndex(),
+                    get.getKeysList().stream().map(Bytes::of).toList());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.tenure.entry.Format;
 import io.tenure.peer.KnownPeer;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ConnectionRole;
@@ -23,6 +24,8 @@ final class Doorkeeper {
         String wrong = wrongWithPeer(hello, membership, revisionBefore);
         return (wrong == null ? accept() : refuse(wrong))
                 .addAllMembers(membership.members())
+                .setFormatRead(Format.LATEST)
+                .setFormatAllowed(membership.known().formats().own())
                 .build();
     }
 

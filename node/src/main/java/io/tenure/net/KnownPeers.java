@@ -1,6 +1,7 @@
 package io.tenure.net;
 
 import io.tenure.peer.KnownPeer;
+import io.tenure.peer.MemberFormats;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ public final class KnownPeers {
     /** Those that knew, when they connected last, that they have forgotten. */
     private final Set<Integer> rejoining = new HashSet<>();
 
+    private final MemberFormats formats;
     private final Consumer<List<KnownPeer>> changed;
     private final Supplier<List<KnownPeer>> noted;
     private final List<IntConsumer> shutOut = new ArrayList<>();
@@ -40,7 +42,8 @@ public final class KnownPeers {
     private final Map<Integer, Integer> revisions = new HashMap<>();
 
     /** Goes on with what is known, and holds what it learns for noted at once. */
-    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed) {
+    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax) {
+        this.formats = new MemberFormats(formatMax, Map.of(), () -> {});
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
         this.noted = () -> List.copyOf(known.values());
@@ -52,10 +55,20 @@ public final class KnownPeers {
      * @param changed takes all that is known, in order of ids, whenever it has changed; to be remembered for the next start
      * @param noted what the next start will know for sure
      */
-    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, Supplier<List<KnownPeer>> noted) {
+    public KnownPeers(
+            List<KnownPeer> remembered,
+            Consumer<List<KnownPeer>> changed,
+            Supplier<List<KnownPeer>> noted,
+            MemberFormats formats) {
+        this.formats = formats;
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
         this.noted = noted;
+    }
+
+    /** What handshakes tell of formats. */
+    public MemberFormats formats() {
+        return formats;
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  * <ol>
  *   <li>load the published lease; there must be one, and it must cover the key (no limbo);
  *   <li>the applied index must have reached the lease's floor;
- *   <li>read the map;
+ *   <li>read the map, while no transaction is half applied;
  *   <li>read the clock, the real one and now: it must be before the lease's end;
  *   <li>load the published lease again: it must speak for the same leadership and epoch, and not have been cut short.
  * </ol>
@@ -60,7 +60,7 @@ public final class LeaseRead {
         this.keyHash = keyHash;
     }
 
-    /** Reads {@code keyToRead}, which is UTF-8; whether the lease allowed it. */
+    /** Reads {@code keyToRead}; whether the lease allowed it. */
     public boolean read(byte[] keyToRead) {
         start(keyToRead);
         while (advance()) {
@@ -106,9 +106,10 @@ public final class LeaseRead {
     }
 
     private Step readMap() {
+        long mark = store.transactionMark();
         keyValue = store.find(key);
         index = Math.max(index, store.reflectedIndex());
-        return Step.READ_CLOCK;
+        return store.isWhole(mark) ? Step.READ_CLOCK : Step.NOT_COVERED;
     }
 
     private Step readClock() {

@@ -40,7 +40,7 @@ final class LocalRead {
         this.clockDriftMax = clockDriftMax;
     }
 
-    /** Reads {@code key}, which is UTF-8; false if the data here lack entries up to {@code leastIndex}, or may be older than that. */
+    /** Reads {@code key}; false if the data here lack entries up to {@code leastIndex}, or may be older than that. */
     boolean read(byte[] key, long leastIndex, long ageMillisMax) {
         found = store.read(key, leastIndex);
         if (found == null) {

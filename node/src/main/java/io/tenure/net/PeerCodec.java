@@ -17,6 +17,7 @@ import io.tenure.protocol.proto.Batch;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.protocol.proto.RequestVoteReply;
+import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
@@ -255,6 +256,8 @@ public final class PeerCodec {
                 .setLagging(reply.lagging())
                 .setDataBytesMax(reply.dataBytesMax())
                 .setOutgrown(reply.outgrown())
+                .setDiskScarce(reply.diskRoom() == DiskRoom.SCARCE)
+                .setDiskTight(reply.diskRoom() == DiskRoom.TIGHT)
                 .build();
     }
 
@@ -283,6 +286,7 @@ public final class PeerCodec {
                 reply.getStamp(),
                 reply.getLagging(),
                 reply.getDataBytesMax(),
-                reply.getOutgrown());
+                reply.getOutgrown(),
+                reply.getDiskScarce() ? DiskRoom.SCARCE : reply.getDiskTight() ? DiskRoom.TIGHT : DiskRoom.PLENTY);
     }
 }

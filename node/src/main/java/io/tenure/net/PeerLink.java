@@ -12,6 +12,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
+import io.tenure.entry.Format;
 import io.tenure.protocol.ConnectHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
@@ -67,6 +68,9 @@ final class PeerLink {
 
     /** The connection that takes nothing more, though it may still be up. */
     private volatile Channel silenced;
+
+    /** What the program at the other end of {@link #established} reads; it may have been rolled back since the connection before. */
+    private int formatRead;
 
     private Channel connecting;
     private Future<?> retry;
@@ -162,7 +166,12 @@ final class PeerLink {
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and with it the last promise.
     void write(List<PeerFrame> frames, int bytes) {
         Channel channel = established;
-        if (channel == null) {
+        if (channel != null
+                && formatRead < Format.LATEST
+                && frames.removeIf(frame -> FrameFormat.of(frame) > formatRead)) {
+            tellOfOldProgram();
+        }
+        if (channel == null || frames.isEmpty()) {
             queuedBytes.addAndGet(-bytes);
             return;
         }
@@ -172,6 +181,14 @@ final class PeerLink {
         }
         // Writes complete in order, so the last one's end is the end of all.
         channel.writeAndFlush(frames.get(last)).addListener(done -> queuedBytes.addAndGet(-bytes));
+    }
+
+    private void tellOfOldProgram() {
+        if (refusal.isEmpty()) {
+            refusal = "node " + peer + " runs a release that can't read format " + Format.LATEST
+                    + ", to which the log has switched: it gets nothing more until it is upgraded";
+            LOGGER.error("{}", refusal);
+        }
     }
 
     void open() {
@@ -293,6 +310,8 @@ final class PeerLink {
                 .setBootId(self.bootId())
                 .setRejoining(self.rejoining())
                 .setTargetNodeId(peer)
+                .setFormatRead(Format.LATEST)
+                .setFormatAllowed(membership.known().formats().own())
                 .addAllMembers(membership.members())
                 .build();
     }
@@ -381,7 +400,9 @@ final class PeerLink {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof HandshakeEvent.Welcomed) {
+            if (event instanceof HandshakeEvent.Welcomed welcome) {
+                formatRead = Math.max(Format.FIRST, welcome.reply().getFormatRead());
+                membership.known().formats().onHandshake(peer, welcome.reply().getFormatAllowed());
                 up = true;
                 welcomed(ctx.channel());
             } else if (event instanceof HandshakeEvent.Refused refusal) {

@@ -125,6 +125,7 @@ public final class PeerServer {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Accepted accepted) {
                 from = accepted.hello().getNodeId();
+                membership.known().formats().onHandshake(from, accepted.hello().getFormatAllowed());
                 comings.info("node {} connected from {}", from, ctx.channel().remoteAddress());
                 Channel older = newest.put(from, ctx.channel());
                 if (older != null) {

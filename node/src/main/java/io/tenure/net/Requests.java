@@ -4,16 +4,20 @@ import com.google.protobuf.ByteString;
 import io.tenure.entry.Operation;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.TransactionRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads what clients ask, one request after the other, and says what is wrong with it, in a sentence for the client with the limit in
- * it. Every kind of request declares here which key it reads and which it writes, so that whoever decides by keys what may be done,
+ * it. A request
+ * declares here which key it reads or writes, a transaction by {@link Transactions#keys}, so that whoever decides by keys what may be done,
  * or where, need not know the kinds. One thread.
  */
 final class Requests {
@@ -37,9 +41,12 @@ final class Requests {
                 yield writes(set.getKey(), set.getValue());
             }
             case GET -> reads(request.getGet());
+            case TRANSACTION -> wrongWith(request.getTransaction());
+            case GET_MANY -> wrongWith(request.getGetMany());
             case STATUS -> wrongWith(request.getStatus());
             case OPEN_SESSION, TRANSFER -> null;
-            case OPERATION_NOT_SET -> "a request needs an operation: set, get, open_session, transfer or status";
+            case OPERATION_NOT_SET ->
+                "a request needs an operation: set, get, transaction, get_many, open_session, transfer or status";
         };
     }
 
@@ -83,28 +90,49 @@ final class Requests {
     private String reads(GetRequest get) {
         keyRead = Bytes.of(get.getKey());
         // What was written when longer keys were allowed stays readable.
-        String wrong = tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
-        wrong = wrong == null ? notText("key", get.getKey()) : wrong;
+        String wrong = Limits.tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
+        wrong = wrong == null && !get.getAnyBytes() ? notText("key", get.getKey()) : wrong;
         return wrong == null ? wrongWithMode(get) : wrong;
     }
 
     private String wrongWithWrite() {
-        String wrong = tooLong("key", write.key().capacity(), limits.keyBytesMax());
-        wrong = wrong == null ? tooLong("value", write.value().capacity(), limits.valueBytesMax()) : wrong;
-        if (wrong != null) {
-            return wrong;
-        }
-        if (write.session() == 0) {
-            return "a write needs a session; open one first";
-        }
-        if (write.number() < 1) {
-            return "number " + Long.toUnsignedString(write.number()) + " is not in 1.." + Long.MAX_VALUE;
-        }
-        return write.birthIndex() < 0 ? "birth_index " + write.birthIndex() + " is negative" : null;
+        String wrong = Limits.tooLong("key", write.key().capacity(), limits.keyBytesMax());
+        wrong = wrong == null ? Limits.tooLong("value", write.value().capacity(), limits.valueBytesMax()) : wrong;
+        return wrong == null ? wrongWithName(write.session(), write.birthIndex(), write.number()) : wrong;
     }
 
-    private static String tooLong(String what, int bytes, int bytesMax) {
-        return bytes > bytesMax ? "a " + what + " of " + bytes + " bytes; at most " + bytesMax + " are allowed" : null;
+    private String wrongWith(TransactionRequest transaction) {
+        String wrong = Transactions.wrongWith(transaction, limits.keyBytesMax(), limits.valueBytesMax());
+        return wrong == null
+                ? wrongWithName(transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber())
+                : wrong;
+    }
+
+    private static String wrongWith(GetManyRequest get) {
+        if (get.getKeysCount() > Limits.KEYS_A_REQUEST_MAX) {
+            return "a read of " + get.getKeysCount() + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        }
+        String wrong = Limits.tooLong(
+                "key",
+                get.getKeysList().stream().mapToInt(ByteString::size).max().orElse(0),
+                Limits.KEY_BYTES_MAX);
+        return wrong == null
+                ? wrongWithMode(GetRequest.newBuilder()
+                        .setModeValue(get.getModeValue())
+                        .setLeastIndex(get.getLeastIndex())
+                        .setStalenessMillisMax(1)
+                        .build())
+                : wrong;
+    }
+
+    private static String wrongWithName(long session, long birthIndex, long number) {
+        if (session == 0) {
+            return "a write needs a session; open one first";
+        }
+        if (number < 1) {
+            return "number " + Long.toUnsignedString(number) + " is not in 1.." + Long.MAX_VALUE;
+        }
+        return birthIndex < 0 ? "birth_index " + birthIndex + " is negative" : null;
     }
 
     private static String notText(String what, ByteString text) {

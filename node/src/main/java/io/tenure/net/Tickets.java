@@ -18,6 +18,13 @@ final class Tickets {
         TRANSFER
     }
 
+    /** What a read is answered with. */
+    enum Shape {
+        TEXT,
+        BYTES,
+        MANY
+    }
+
     /** No ticket: the table is full. */
     static final long NONE = -1;
 
@@ -26,6 +33,7 @@ final class Tickets {
     private final ClientGateway.Client[] clients;
     private final long[] requestIds;
     private final Kind[] kinds;
+    private final Shape[] shapes;
     private final long[] uses;
     private final int[] free;
     private int freeCount;
@@ -37,6 +45,7 @@ final class Tickets {
         clients = new ClientGateway.Client[ticketsMax];
         requestIds = new long[ticketsMax];
         kinds = new Kind[ticketsMax];
+        shapes = new Shape[ticketsMax];
         uses = new long[ticketsMax];
         free = new int[ticketsMax];
         Arrays.setAll(free, i -> ticketsMax - 1 - i);
@@ -77,6 +86,15 @@ final class Tickets {
 
     Kind kind(int slot) {
         return kinds[slot];
+    }
+
+    /** Of a read. */
+    Shape shape(int slot) {
+        return shapes[slot];
+    }
+
+    void setShape(long ticket, Shape shape) {
+        shapes[find(ticket)] = shape;
     }
 
     /** Gives the slot back. */

@@ -1,24 +1,23 @@
 package io.tenure.node;
 
 import io.tenure.entry.KeyHash;
-import io.tenure.entry.LineEncoder;
+import io.tenure.handoff.Answer;
+import io.tenure.handoff.Reply;
 import io.tenure.net.ClientRing;
 import io.tenure.net.Write;
 import io.tenure.protocol.proto.ReadMode;
-import io.tenure.raft.Entry;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
-import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
-import io.tenure.store.DataMemory;
 import io.tenure.store.SessionTable;
+import io.tenure.store.StateMachine;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
 /**
@@ -26,61 +25,66 @@ import org.agrona.collections.LongHashSet;
  * together; reads and new sessions wait for the core. Confined to the raft agent's thread.
  */
 final class ClientRequests implements ClientRing.Handler {
-    /** Bytes of lines encoded before they are proposed, and may be refused as BUSY. */
-    private static final int ENCODED_BYTES_MAX = 4 << 20;
+    /** Of the keys of all reads that wait; beyond it clients are told BUSY. */
+    private static final long READ_KEY_BYTES_MAX = 8 << 20;
 
-    /** Writes that add nothing may be under way with so much of the data's room though that is taken. */
-    private static final int SPARE_SHARE = 8;
-
-    /** Answers a ticket at once. */
-    @FunctionalInterface
-    interface Answer {
-        void accept(long ticket, Outcome outcome, long index, long session);
-    }
+    private static final int BESIDE_KEY_BYTES = 24;
 
     private final Raft raft;
     private final SessionTable sessions;
-    private final DataMemory memory;
+    private final StateMachine store;
     private final Consumer<Input> step;
-    private final Answer reply;
-    private final LineEncoder encoder = new LineEncoder();
-    private final LongArrayList encodedTickets = new LongArrayList();
-    private final LongHashSet encodedPairs = new LongHashSet();
-    private final Long2ObjectHashMap<String> readKeys = new Long2ObjectHashMap<>();
+    private final Consumer<Answer> answers;
+    private final Proposals proposals;
+    private final ClientTransactions transactions;
+    private final Long2ObjectHashMap<List<byte[]>> readKeys = new Long2ObjectHashMap<>();
     private final LongHashSet sessionTickets = new LongHashSet();
-    /** Of what was encoded, or more: what the data may still grow by. */
-    private long leftBytes;
-
+    private long readKeyBytes;
     private long sessionsIssued;
     private long sessionsIssuedInTerm = -1;
 
-    /** Makes the handler; {@code step} has the core take in one thing. */
-    ClientRequests(Raft raft, SessionTable sessions, DataMemory memory, Consumer<Input> step, Answer reply) {
-        this.memory = memory;
+    /** Makes the handler; {@code step} has the core take in one thing, {@code answers} takes those that need no applying. */
+    ClientRequests(
+            Raft raft,
+            SessionTable sessions,
+            StateMachine store,
+            TransactionRules rules,
+            Consumer<Input> step,
+            Consumer<Answer> answers) {
         this.raft = raft;
         this.sessions = sessions;
+        this.store = store;
         this.step = step;
-        this.reply = reply;
-        encoder.begin();
+        this.answers = answers;
+        proposals = new Proposals(raft, step);
+        transactions = new ClientTransactions(raft, store, rules, proposals, step, answers);
     }
 
-    /** Proposes what was encoded. */
-    void propose() {
-        if (encoder.count() == 0) {
-            return;
-        }
-        List<Entry> entries = encoder.finish();
-        for (int i = 0; i < entries.size(); i++) {
-            step.accept(new Input.Propose(encodedTickets.getLong(i), entries.get(i)));
-        }
-        encodedTickets.clear();
-        encodedPairs.clear();
-        encoder.begin();
+    /** Takes up to {@code countMax} requests out of the ring. */
+    void take(ClientRing ring, int countMax) {
+        transactions.beginTurn();
+        ring.drain(this, countMax);
+        proposals.propose();
     }
 
-    /** The key of a read that may be answered now; null if the ticket is not a read's. */
-    String takeReadKey(long ticket) {
-        return readKeys.isEmpty() ? null : readKeys.remove(ticket);
+    /** The keys of a read that may be answered now; null if the ticket is not a read's. */
+    List<byte[]> takeReadKeys(long ticket) {
+        List<byte[]> keys = readKeys.isEmpty() ? null : readKeys.remove(ticket);
+        readKeyBytes -= keys == null ? 0 : bytesOf(keys);
+        return keys;
+    }
+
+    private static long bytesOf(List<byte[]> keys) {
+        long bytes = 0;
+        for (byte[] key : keys) {
+            bytes += key.length + BESIDE_KEY_BYTES;
+        }
+        return bytes;
+    }
+
+    /** The answer to a transaction; null if the ticket is no transaction's. */
+    Answer takeVerdict(Output.Ready ready) {
+        return transactions.takeAnswer(ready);
     }
 
     /**
@@ -96,84 +100,88 @@ final class ClientRequests implements ClientRing.Handler {
     private boolean openSession(Output.Ready ready) {
         boolean waits = sessionTickets.remove(ready.ticket());
         if (waits) {
-            reply.accept(ready.ticket(), Outcome.DONE, ready.index(), nextSession());
+            answers.accept(new Reply(
+                    ready.ticket(),
+                    Outcome.DONE,
+                    raft.currentTerm(),
+                    raft.leader(),
+                    ready.index(),
+                    nextSession(),
+                    null));
         }
         return waits;
     }
 
-    /** The ticket is refused. */
-    void forget(long ticket) {
-        readKeys.remove(ticket);
+    /** Tells that the request is refused, and forgets it. */
+    void refuse(long ticket, Outcome outcome) {
+        takeReadKeys(ticket);
         sessionTickets.remove(ticket);
+        transactions.forget(ticket);
+        answers.accept(new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null));
     }
 
     @Override
     public void onWrite(long ticket, Write write) {
-        // Who comes with a session of a later term has found its leader already. What this one appends will never be
-        // committed, and
-        // its table may take requests of such a session for new ones again and again.
-        if (raft.role() != Role.LEADER || termOf(write.session()) > raft.currentTerm()) {
-            reply.accept(ticket, Outcome.NOT_LEADER, 0, 0);
+        if (lookUp(ticket, write.session(), write.birthIndex(), write.number()) != SessionTable.Answer.NEW) {
             return;
         }
-        // A pair that waits to be proposed is not in the table yet: propose first, so that the second one is found.
-        // Pairs that merely collide cost an early proposal, nothing else.
-        if (!encodedPairs.isEmpty() && encodedPairs.contains(pairHash(write))) {
-            propose();
+        int valueLength = write.value().capacity();
+        long addedBytes = store.addedBytes(write.key().capacity(), valueLength);
+        Outcome noRoom = proposals.takeRoom(addedBytes)
+                ? null
+                : proposals.takeLastRoom(addedBytes, !store.holdsAsLong(bytes(write.key()), valueLength));
+        if (noRoom == null) {
+            proposals.add(ticket, write);
+        } else {
+            refuse(ticket, noRoom);
         }
-        switch (sessions.lookup(write.session(), write.birthIndex(), write.number())) {
-            case FOUND -> step.accept(new Input.Await(ticket, sessions.foundIndex()));
-            case SESSION_EXPIRED -> reply.accept(ticket, Outcome.SESSION_EXPIRED, 0, 0);
-            case NUMBER_TOO_OLD -> reply.accept(ticket, Outcome.NUMBER_TOO_OLD, 0, 0);
-            case NEW -> {
-                Outcome refusal = refusalForMemory(write.key(), write.value().capacity());
-                if (refusal == null) {
-                    encode(ticket, write);
-                } else {
-                    reply.accept(ticket, refusal, 0, 0);
-                }
-            }
-        }
-    }
-
-    private void encode(long ticket, Write write) {
-        encoder.append(
-                write.operation(), write.key(), write.value(), write.session(), write.number(), raft.currentTerm());
-        encodedTickets.addLong(ticket);
-        encodedPairs.add(pairHash(write));
-        if (encoder.bytes() >= ENCODED_BYTES_MAX) {
-            propose();
-        }
-    }
-
-    /**
-     * Why the members' memory has no room for the write; null if it has. One that adds nothing is taken a little longer, as nothing else
-     * makes room again; it adds something for a while, too.
-     */
-    private Outcome refusalForMemory(DirectBuffer key, int valueLength) {
-        if (encoder.count() == 0) {
-            leftBytes = raft.memoryLeftBytes();
-        }
-        long addedBytes = memory.addedBytes(key.capacity(), valueLength);
-        if (leftBytes >= addedBytes) {
-            leftBytes -= addedBytes;
-            return null;
-        }
-        MemoryUse use = raft.memoryUse();
-        boolean nothingIsUnderWay = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();
-        boolean passesBy = nothingIsUnderWay || leftBytes + use.dataBytesMax() / SPARE_SHARE >= addedBytes;
-        if (passesBy && memory.holdsAsLong(bytes(key), valueLength)) {
-            leftBytes -= addedBytes;
-            return null;
-        }
-        boolean waits = use.dataBytes() + addedBytes <= use.dataBytesMax();
-        return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
     }
 
     @Override
-    public void onRead(long ticket, ReadMode mode, long leastIndex, String key) {
-        readKeys.put(ticket, key);
-        long keyHash = KeyHash.of(key);
+    public void onTransaction(long ticket, TransactionRequest transaction) {
+        SessionTable.Answer known =
+                lookUp(ticket, transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber());
+        if (known == SessionTable.Answer.NEW) {
+            transactions.onNew(ticket, transaction);
+        } else if (known == SessionTable.Answer.FOUND) {
+            transactions.onResend(ticket, transaction, sessions.foundReceipt());
+        }
+    }
+
+    /** What the log knows of a write, null if this node is not to say. Unless it is new, it is refused here, or waits for its entry. */
+    private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number) {
+        // Who comes with a session of a later term has found its leader already. What this one appends will
+        // never be committed, and its table may take requests of such a session for new ones again and again.
+        if (raft.role() != Role.LEADER || termOf(session) > raft.currentTerm()) {
+            refuse(ticket, Outcome.NOT_LEADER);
+            return null;
+        }
+        proposals.proposeIfNamed(session, number);
+        SessionTable.Answer known = sessions.lookup(session, birthIndex, number);
+        switch (known) {
+            case FOUND -> step.accept(new Input.Await(ticket, sessions.foundIndex()));
+            case SESSION_EXPIRED -> refuse(ticket, Outcome.SESSION_EXPIRED);
+            case NUMBER_TOO_OLD -> refuse(ticket, Outcome.NUMBER_TOO_OLD);
+            case NEW -> {}
+        }
+        return known;
+    }
+
+    @Override
+    public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
+        if (readKeyBytes > READ_KEY_BYTES_MAX) {
+            refuse(ticket, Outcome.BUSY);
+            return;
+        }
+        readKeyBytes += bytesOf(keys);
+        readKeys.put(ticket, keys);
+        boolean isInOffice = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
+        if (isInOffice && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
+            // Of many keys, or it met half a transaction: it needs the applier, but no round.
+            step.accept(new Input.Confirm(ticket, 0));
+            return;
+        }
+        long keyHash = keys.size() == 1 ? KeyHash.of(keys.get(0)) : KeyHash.NONE;
         step.accept(
                 switch (mode) {
                     case LEASE -> new Input.Read(ticket, keyHash);
@@ -203,10 +211,6 @@ final class ClientRequests implements ClientRing.Handler {
     /** The term in which {@link #nextSession} gave this id. */
     private static long termOf(long session) {
         return (session >>> 32) - 1;
-    }
-
-    private static long pairHash(Write write) {
-        return write.session() * 0x9E3779B97F4A7C15L + write.number();
     }
 
     private static byte[] bytes(DirectBuffer buffer) {

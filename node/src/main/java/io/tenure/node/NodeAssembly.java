@@ -1,7 +1,11 @@
 package io.tenure.node;
 
+import io.tenure.disk.Disk;
+import io.tenure.disk.ForwardingDisk;
+import io.tenure.entry.Format;
 import io.tenure.entry.KeyHash;
 import io.tenure.entry.LineEncoder;
+import io.tenure.folder.FormatsFile;
 import io.tenure.folder.MembersFile;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
@@ -32,6 +36,7 @@ import io.tenure.node.placement.LeaderPlacement;
 import io.tenure.node.settings.Settings;
 import io.tenure.node.settings.SettingsLimits;
 import io.tenure.peer.KnownPeer;
+import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.peer.PeerSender;
@@ -46,6 +51,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.store.Applier;
 import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
+import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -67,6 +73,8 @@ final class NodeAssembly {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeAssembly.class);
 
+    private static final int DELETIONS_SHARE = 4;
+
     private final Bell raftBell = new Bell();
     private final Bell logBell = new Bell();
     private final Bell applierBell = new Bell();
@@ -76,6 +84,8 @@ final class NodeAssembly {
     private final Bell scrubBell = new Bell();
 
     private final NodeIdentity identity;
+    private final FormatsFile formatsFile;
+    private final MemberFormats formats;
     private final StateMachine store;
     private final AtomicReference<Lease> lease = new AtomicReference<>();
     private final AtomicReference<NodeStatus> status = new AtomicReference<>();
@@ -104,6 +114,8 @@ final class NodeAssembly {
         SettingsLimits limits = settings.limits();
         SortedSet<Integer> emptyMembers = new MembersFile(seams.disk(), settings.nodeFolder(), settings.nodeId())
                 .hold(settings.memberIds(), settings.source().fileName());
+        formatsFile = new FormatsFile(seams.disk(), settings.nodeFolder());
+        formats = new MemberFormats(settings.formatMax(), formatsFile.read(), logBell);
         store = new StateMachine(seams.memory());
         dump = dump(settings, seams);
         Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, gatewayBell, raftBell);
@@ -115,17 +127,13 @@ final class NodeAssembly {
         journal = replay.openJournal(settings, seams);
         Recovery recovery = journal.recovery();
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
-        SnapshotSchedule schedule = new SnapshotSchedule(
-                settings.snapshots().everyLogBytes(),
-                lateShare(settings),
-                recovery.snapshot(),
-                journal.snapshotBytes(),
-                replay.committedBytes());
+
         commitIndex.set(recovery.commitIndex());
         identity = identity(settings, recovery, seams.random().nextLong(1, Long.MAX_VALUE));
         AtomicReference<List<KnownPeer>> knownPeers = new AtomicReference<>(recovery.peers());
         AtomicReference<List<KnownPeer>> notedPeers = new AtomicReference<>(recovery.peers());
-        KnownPeers known = new KnownPeers(recovery.peers(), peers -> remember(knownPeers, peers), notedPeers::get);
+        KnownPeers known =
+                new KnownPeers(recovery.peers(), peers -> remember(knownPeers, peers), notedPeers::get, formats);
         PeerInbox peers = new PeerInbox(settings.peerIds(), RaftRings.PEER_MESSAGES_MAX, raftBell);
         Inbox<Persist> persists = new Inbox<>(RaftRings.PERSISTS_MAX, logBell, raftBell);
         Inbox<Output.DiskTask> diskTasks = new Inbox<>(RaftRings.DISK_TASKS_MAX, logBell);
@@ -151,10 +159,7 @@ final class NodeAssembly {
                 freshness,
                 store,
                 disk);
-        Raft raft = raft(settings, seams, recovery);
-        emptyMembers.forEach(peer -> raft.step(seams.clock().nanoTime(), new Input.KnownEmpty(peer)));
-        LeaderPlacement placement = new LeaderPlacement(settings, board);
-        raftAgent = new RaftAgent(raft, sessions, schedule, placement, seams.clock(), rings, dump);
+        raftAgent = raftAgent(settings, seams, emptyMembers, sessions, replay, rings);
         LogAgent.SnapshotSeams snapshotSeams = new LogAgent.SnapshotSeams(
                 settings.snapshots().keepLogBytes(),
                 writtenSnapshots,
@@ -166,9 +171,42 @@ final class NodeAssembly {
         gateway = gateway(settings, seams, clients, replies, rings.sender());
     }
 
+    private RaftAgent raftAgent(
+            Settings settings,
+            Seams seams,
+            SortedSet<Integer> emptyMembers,
+            SessionTable sessions,
+            Replay replay,
+            RaftRings rings) {
+        Raft raft = raft(settings, seams, journal.recovery());
+        emptyMembers.forEach(peer -> raft.step(seams.clock().nanoTime(), new Input.KnownEmpty(peer)));
+        SnapshotSchedule schedule = new SnapshotSchedule(
+                settings.snapshots().everyLogBytes(),
+                lateShare(settings),
+                journal.recovery().snapshot(),
+                journal.snapshotBytes(),
+                replay.committedBytes());
+        TransactionRules rules = new TransactionRules(
+                settings.limits().valueBytesMax(), settings.nodeId(), settings.memberIds(), formats);
+        return new RaftAgent(
+                raft, sessions, schedule, new LeaderPlacement(settings, board), rules, seams.clock(), rings, dump);
+    }
+
+    /** What of the disk is kept for the rest of the next snapshot, and for deletions until that has freed the log. Any thread. */
+    private long wayOutBytes() {
+        long snapshotBytes = store.snapshotBytes();
+        return Math.max(0, snapshotBytes - snapshotStage.writtenBytes()) + snapshotBytes / DELETIONS_SHARE;
+    }
+
     private DumpWriter dump(Settings settings, Seams seams) {
+        Disk withoutWayOut = new ForwardingDisk(seams.disk()) {
+            @Override
+            public long usableBytes(String folder) throws IOException {
+                return Math.max(0, super.usableBytes(folder) - wayOutBytes());
+            }
+        };
         return new DumpWriter(
-                seams.disk(),
+                withoutWayOut,
                 settings.nodeFolder(),
                 settings.nodeId(),
                 settings.dump(),
@@ -177,7 +215,7 @@ final class NodeAssembly {
                 dumpBell);
     }
 
-    private static LogAgent.PeerSeams peerSeams(
+    private LogAgent.PeerSeams peerSeams(
             Seams seams,
             AtomicReference<List<KnownPeer>> known,
             AtomicReference<List<KnownPeer>> noted,
@@ -186,7 +224,9 @@ final class NodeAssembly {
                 known::get,
                 onDisk -> seams.afterDisk().accept(() -> noted.set(onDisk)),
                 repairs,
-                answer -> seams.afterDisk().accept(() -> repairs.answer(answer)));
+                answer -> seams.afterDisk().accept(() -> repairs.answer(answer)),
+                formats,
+                formatsFile);
     }
 
     private void remember(AtomicReference<List<KnownPeer>> known, List<KnownPeer> peers) {
@@ -235,6 +275,7 @@ final class NodeAssembly {
                         settings.nodeFolder(),
                         seams.clock(),
                         settings.limits().diskReserveBytes(),
+                        this::wayOutBytes,
                         space -> seams.afterDisk().accept(() -> onDiskSpace(space))));
     }
 
@@ -275,11 +316,14 @@ final class NodeAssembly {
     }
 
     private void onDiskSpace(DiskSpace space) {
-        boolean wasFull = disk.getAndSet(space).isFull();
+        DiskSpace before = disk.getAndSet(space);
+        boolean wasFull = before.isFull();
         raftBell.ring();
         if (space.isFull() && !wasFull) {
             LOGGER.warn("{} (limits.diskReserveBytes, dataBytesMax): no writes until it has more; reads go on", space);
-        } else if (wasFull && !space.isFull()) {
+        } else if (space.isScarce() && !before.isScarce()) {
+            LOGGER.warn("{}", space);
+        } else if ((wasFull || before.isScarce()) && !space.isFull() && !space.isScarce()) {
             LOGGER.info("the disk of {} has room again: {} bytes", space.folder(), space.usableBytes());
         }
     }
@@ -318,6 +362,7 @@ final class NodeAssembly {
         numbers.put("dataBytes", store::dataBytes);
         numbers.put("dataBytesMax", store::dataBytesMax);
         numbers.put("dumpErrors", dump::errors);
+        numbers.put("format", () -> store.switchIndex() > 0 ? Format.LATEST : Format.FIRST);
         numbers.put("heldBytes", store::heldBytes);
         numbers.put("scrubPasses", scrubStage::passes);
         return numbers;

@@ -1,11 +1,11 @@
 package io.tenure.node;
 
+import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.ReceivedSnapshot;
-import io.tenure.handoff.Reply;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotOrder;
 import io.tenure.handoff.Stage;
@@ -17,7 +17,6 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
-import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Persist;
@@ -58,7 +57,7 @@ final class RaftAgent implements Stage {
     private final List<Aside> asides = new ArrayList<>();
     private final ClientRequests requests;
     /** Answers of this turn; they wait for {@link #publishLease}, as everything does. */
-    private final List<Reply> replies = new ArrayList<>();
+    private final List<Answer> replies = new ArrayList<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
@@ -85,6 +84,7 @@ final class RaftAgent implements Stage {
             SessionTable sessions,
             SnapshotSchedule snapshots,
             LeaderPlacement placement,
+            TransactionRules rules,
             Clock clock,
             RaftRings rings,
             NodeListener listener) {
@@ -95,7 +95,7 @@ final class RaftAgent implements Stage {
         this.clock = clock;
         this.rings = rings;
         this.listener = listener;
-        this.requests = new ClientRequests(raft, sessions, rings.store(), this::step, this::reply);
+        this.requests = new ClientRequests(raft, sessions, rings.store(), rules, this::step, replies::add);
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, rings.store().appliedIndex());
         raft.step(clock.nanoTime(), rings.applied(appliedIndex));
@@ -181,6 +181,12 @@ final class RaftAgent implements Stage {
                 // What fills it may be this node's own log, which only a snapshot lets go.
                 snapshots.onWanted(raft.commitIndex());
             }
+            if (space.room() != disk.room()) {
+                inputs.add(new Input.DiskLeft(space.room()));
+            }
+            if (space.isScarce()) {
+                snapshots.onDiskScarce(raft.log().lastIndex(), rings.store().dataBytes());
+            }
             disk = space;
             inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos()));
         }
@@ -255,8 +261,7 @@ final class RaftAgent implements Stage {
      */
     private void takeRequests() {
         if (takesRequests()) {
-            rings.clients().drain(requests, REQUESTS_A_TURN);
-            requests.propose();
+            requests.take(rings.clients(), REQUESTS_A_TURN);
         }
     }
 
@@ -286,8 +291,7 @@ final class RaftAgent implements Stage {
         requests.openSessions(output.ready());
         handOverCommitted(output);
         for (Output.Refused refused : output.refused()) {
-            requests.forget(refused.ticket());
-            reply(refused.ticket(), refused.outcome(), 0, 0);
+            requests.refuse(refused.ticket(), refused.outcome());
         }
         handOverReplies();
         output.diskTasks().forEach(this::handOverDiskTask);
@@ -392,10 +396,14 @@ final class RaftAgent implements Stage {
         waitingForApplier = null;
         List<Output.Ready> writes = new ArrayList<>(output.ready().size());
         List<ApplyBatch.Read> reads = new ArrayList<>();
+        List<Answer> verdicts = new ArrayList<>();
         for (Output.Ready ready : output.ready()) {
-            String key = requests.takeReadKey(ready.ticket());
-            if (key != null) {
-                reads.add(new ApplyBatch.Read(ready.ticket(), key, ready.index()));
+            List<byte[]> keys = requests.takeReadKeys(ready.ticket());
+            Answer verdict = requests.takeVerdict(ready);
+            if (keys != null) {
+                reads.add(new ApplyBatch.Read(ready.ticket(), keys, ready.index()));
+            } else if (verdict != null) {
+                verdicts.add(verdict);
             } else {
                 writes.add(ready);
             }
@@ -409,6 +417,7 @@ final class RaftAgent implements Stage {
                 output.committed(),
                 snapshotDue(output),
                 writes,
+                verdicts,
                 reads);
         if (!rings.applier().offer(batch)) {
             throw new IllegalStateException("the applier's ring has one producer");
@@ -449,12 +458,8 @@ final class RaftAgent implements Stage {
         }
     }
 
-    private void reply(long ticket, Outcome outcome, long index, long session) {
-        replies.add(new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), index, session, null));
-    }
-
     private void handOverReplies() {
-        for (Reply reply : replies) {
+        for (Answer reply : replies) {
             if (!rings.replies().offer(reply)) {
                 throw new IllegalStateException("more replies than tickets");
             }

@@ -57,7 +57,7 @@ final class RepairAssembly {
                 repair.bootCount(),
                 0,
                 repair.isRejoining());
-        KnownPeers known = new KnownPeers(List.of(), peers -> {});
+        KnownPeers known = new KnownPeers(List.of(), peers -> {}, settings.formatMax());
         PeerInbox inbox = new PeerInbox(settings.peerIds(), RaftRings.PEER_MESSAGES_MAX, bell);
         Inbox<Input> completions = new Inbox<>(RaftRings.COMPLETIONS_MAX, bell);
         stage = new RepairStage(

@@ -71,6 +71,7 @@ final class Replay implements JournalVisitor {
     public void begin(SnapshotHeader header) {
         sessions.reset(header);
         store.startLoad();
+        store.loadSwitch(header.switchIndex());
         snapshotIndex = header.last().index();
     }
 

@@ -13,6 +13,9 @@ import java.util.List;
  * it. Confined to the raft agent's thread.
  */
 final class SnapshotSchedule {
+    /** Of the data: so much is worth a snapshot on a disk that is scarce. */
+    private static final int WORTH_SHARE = 64;
+
     private final long everyLogBytes;
     private final double lateShare;
     private long committedBytes;
@@ -26,6 +29,9 @@ final class SnapshotSchedule {
     private long lastIndex;
 
     private long wantedIndex;
+
+    /** The most that the data came to on a scarce disk, since a snapshot was wanted for that. */
+    private long scarceDataBytes;
     /** Whether the last one was given up. */
     private boolean gaveUp;
 
@@ -55,6 +61,18 @@ final class SnapshotSchedule {
     /** A snapshot that reaches this index is needed: by a damaged peer, or to make room on a full disk. */
     void onWanted(long index) {
         wantedIndex = Math.max(wantedIndex, index);
+    }
+
+    /** The disk has just room for one. It is written if that frees something worth while: log, or keys that were deleted since the last. */
+    void onDiskScarce(long logEnd, long dataBytes) {
+        boolean hasShrunk = dataBytes < scarceDataBytes - scarceDataBytes / WORTH_SHARE;
+        scarceDataBytes = Math.max(scarceDataBytes, dataBytes);
+        // After one that found no room, more log is no reason to try again.
+        boolean freesLog = !gaveUp && committedBytes > dataBytes / WORTH_SHARE;
+        if (ordered == null && wantedIndex <= lastIndex && (freesLog || hasShrunk)) {
+            scarceDataBytes = dataBytes;
+            onWanted(logEnd);
+        }
     }
 
     /** A follower needs one that reaches this index. After one that was given up, the next in the usual time will have to do. */

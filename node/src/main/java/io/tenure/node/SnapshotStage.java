@@ -48,6 +48,7 @@ final class SnapshotStage implements Stage {
     private SnapshotWriter writer;
     private SnapshotTask.Load loading;
     private long pacedNanos;
+    private volatile long writtenBytes;
 
     /**
      * Makes the stage.
@@ -76,6 +77,11 @@ final class SnapshotStage implements Stage {
         this.background = background;
         this.applierBell = applierBell;
         this.written = written;
+    }
+
+    /** Of the snapshot that is being written; 0 if none is. Any thread. */
+    long writtenBytes() {
+        return writtenBytes;
     }
 
     @Override
@@ -167,6 +173,7 @@ final class SnapshotStage implements Stage {
                 }
             }
         }
+        writtenBytes = writer.bytes();
         long endNanos = clock.nanoTime();
         long tookNanos = endNanos - beginNanos;
         long dueNanos = (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / bytesPerSecondMax);
@@ -196,6 +203,7 @@ final class SnapshotStage implements Stage {
         written.accept(new WrittenSnapshot(writing.header().last(), writer.bytes()));
         writing = null;
         writer = null;
+        writtenBytes = 0;
     }
 
     /** A snapshot came from the leader meanwhile, the disk is full, or the node stops. */
@@ -211,6 +219,7 @@ final class SnapshotStage implements Stage {
         written.accept(new WrittenSnapshot(writing.header().last(), 0));
         writing = null;
         writer = null;
+        writtenBytes = 0;
     }
 
     private void load() throws IOException {
@@ -226,6 +235,7 @@ final class SnapshotStage implements Stage {
                     null);
         }
         loading = null;
+        store.loadSwitch(header.switchIndex());
         filling.finishLoad(header.last().index());
         filling.finish();
         applierBell.ring();

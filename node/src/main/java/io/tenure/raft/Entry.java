@@ -10,15 +10,26 @@ public final class Entry {
     public enum Kind {
         /** Opens a leader's term; changes nothing. */
         NO_OP,
-        /** Changes one key. */
+        /** Any other: it changes keys or the format, or spends the number of a client's request. */
         WRITE
     }
 
     /** Session of an entry that no client asked for, or whose tag was lost. */
     public static final long NO_SESSION = 0;
 
-    /** Key hash of a NO-OP, and of no write. */
+    /** Key hash of a NO-OP, and of no key. */
     public static final long NO_KEY = 0;
+
+    /** Key hash of an entry that concerns several keys, or all. */
+    public static final long MANY_KEYS = -1;
+
+    /** Keys that one entry changes. */
+    public static final int KEYS_MAX = 1000;
+
+    private static final int CHANGE_BYTES_MIN = "DEL k ".length();
+
+    /** What a key takes in the store beyond what it takes in a line. */
+    private static final long CHANGE_OVERHEAD_BYTES = 40;
 
     /** What an entry takes of memory beside its line: itself, its places in lists and tables, the tags it came with. */
     static final long OVERHEAD_BYTES = 128;
@@ -33,7 +44,12 @@ public final class Entry {
     }
 
     public Kind kind() {
-        return keyHash() == NO_KEY ? Kind.NO_OP : Kind.WRITE;
+        return keyHash() == NO_KEY && session() == NO_SESSION ? Kind.NO_OP : Kind.WRITE;
+    }
+
+    /** Whether it is the NO-OP that a leader begins with. Every other entry has a tag, or has lost it. */
+    public boolean opensTerm(long termBefore) {
+        return kind() == Kind.NO_OP && term() != termBefore;
     }
 
     public long term() {
@@ -45,6 +61,12 @@ public final class Entry {
         return batch.keyHash(place);
     }
 
+    /** Hashes of the keys of an entry of {@link #MANY_KEYS}; none if it concerns all. */
+    public long[] keyHashes() {
+        return batch.keyHashes(place);
+    }
+
+    /** As its tag has it: of a transaction, with two bits that the core does not look at. */
     public long session() {
         return batch.session(place);
     }
@@ -69,7 +91,9 @@ public final class Entry {
 
     /** What it takes of memory, about; limits on memory count this, as many entries are shorter than what is kept of them. */
     public long memoryBytes() {
-        return OVERHEAD_BYTES + length();
+        int length = length();
+        int changesMax = keyHash() == MANY_KEYS ? Math.min(KEYS_MAX, length / CHANGE_BYTES_MIN) : 0;
+        return OVERHEAD_BYTES + length + changesMax * CHANGE_OVERHEAD_BYTES;
     }
 
     @Override

@@ -25,4 +25,7 @@ public interface EntryBatch {
 
     /** {@link Entry#number}. */
     long number(int place);
+
+    /** See {@link Entry#keyHashes}. */
+    long[] keyHashes(int place);
 }

@@ -274,7 +274,8 @@ final class Follower implements RoleState {
                 node.appliedIndex == NodeState.NOT_TOLD ? 0 : node.stamps.next(node.now),
                 node.isLagging() || node.isRejoining(),
                 node.memory.toTell(),
-                !node.diskFull && hasOutgrownMemory());
+                !node.diskFull && hasOutgrownMemory(),
+                node.diskRoom);
     }
 
     /** Whether no new writes are taken, for lack of room on the disk or in memory. */

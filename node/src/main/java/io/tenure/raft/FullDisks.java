@@ -45,6 +45,23 @@ final class FullDisks {
     }
 
     /**
+     * Whether only deletions are taken: from the first scarce disk on, while that can still take the snapshot that frees its log. Unless a majority
+     * has plenty, which does not stand still for one small disk. Scarce ones store all that they are sent, so no deletion waits behind a write.
+     */
+    boolean areScarce() {
+        long fresh = node.now - node.timing().electionTimeoutMinNanos();
+        boolean any = node.diskRoom == DiskRoom.SCARCE;
+        int plenty = node.diskRoom == DiskRoom.PLENTY ? 1 : 0;
+        for (Progress follower : followers) {
+            if (hasRoomSince(follower, fresh)) {
+                any |= follower.diskRoom() == DiskRoom.SCARCE;
+                plenty += follower.diskRoom() == DiskRoom.PLENTY ? 1 : 0;
+            }
+        }
+        return any && plenty < majority;
+    }
+
+    /**
      * Whether this node is of no use for writes, and the others are a majority without it: they have room, answer, and hold the
      * whole log, so that each of them can win an election and then commit without this node's disk. Disks may become full at
      * once and have room at once, being one perhaps: it counts only if all have looked since. To be asked at every tick.

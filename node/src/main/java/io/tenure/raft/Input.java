@@ -28,6 +28,12 @@ public sealed interface Input {
     record Read(long ticket, long keyHash) implements Input {}
 
     /**
+     * An answer that rests on the leader's log up to {@code index}, and has no entry of its own (docs/lease.md, 8.6). Answered by
+     * {@link Output.Ready} once that is committed, and nobody else can have committed more before this was asked.
+     */
+    record Confirm(long ticket, long index) implements Input {}
+
+    /**
      * A read that any node may answer (docs/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after
      * an election timeout at the latest.
      *
@@ -105,6 +111,9 @@ public sealed interface Input {
      * @param lookedNanos when that was seen, on the node's clock
      */
     record DiskSpace(boolean full, long lookedNanos) implements Input {}
+
+    /** What this node's disk has left; plenty until told otherwise. */
+    record DiskLeft(DiskRoom room) implements Input {}
 
     /** The link to a peer closed: what was in flight may be lost. */
     record LinkLost(int peer) implements Input {}

@@ -95,7 +95,10 @@ final class Leader implements RoleState {
         if (refusal == null && disks.refuseWrites()) {
             refusal = Outcome.DISK_FULL;
         }
-        if (refusal == null && node.uncommittedBytes() + entry.length() > parameters.uncommittedBytesMax()) {
+        // Alone, any line is taken: that of a transaction may be longer than the settings reckon with.
+        if (refusal == null
+                && node.uncommittedBytes() > 0
+                && node.uncommittedBytes() + entry.length() > parameters.uncommittedBytesMax()) {
             refusal = Outcome.BUSY;
         }
         if (refusal != null) {
@@ -127,6 +130,19 @@ final class Leader implements RoleState {
         } else {
             reads.add(ticket, keyHash);
         }
+    }
+
+    void confirm(long ticket, long index) {
+        Outcome refusal = refusal();
+        if (refusal != null) {
+            node.refuse(ticket, refusal);
+        } else {
+            reads.addUnconfirmed(ticket, index);
+        }
+    }
+
+    boolean takesOnlyDeletions() {
+        return disks.areScarce();
     }
 
     /** A follower asks for the commit index: no round is needed while nobody else can have committed anything. */
@@ -322,6 +338,9 @@ final class Leader implements RoleState {
 
     /** Once a turn, after {@link #commit}: sends what the inputs of the turn call for, and answers readers. */
     void replicate() {
+        if (reads.hasUnconfirmed()) {
+            reads.confirm(currentLease() != null, ownCommitted);
+        }
         if (reads.wantLease()) {
             reads.settle(currentLease(), ownCommitted);
         }

@@ -3,7 +3,9 @@ package io.tenure.raft;
 import io.tenure.raft.lease.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /**
  * ReadIndex (thesis, 6.4): a read waits until an entry of the leader's own term is committed, takes the commit index, and
@@ -25,12 +27,21 @@ final class LeaderReads {
     /** A read that a lease may answer, but for limbo. */
     private record Uncovered(long ticket, long keyHash, long askedNanos) {}
 
+    /** See {@link Input.Confirm}. */
+    private record Unconfirmed(long ticket, long index, long askedNanos) {}
+
     private record Round(long seq, long readIndex, List<Asker> askers) {}
 
     private final NodeState node;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Asker> waiting = new ArrayList<>();
     private final ArrayDeque<Uncovered> uncovered = new ArrayDeque<>();
+    /** Asked since the clock was read last: that the lease held then says nothing about them. */
+    private final ArrayDeque<Unconfirmed> justAsked = new ArrayDeque<>();
+
+    private final PriorityQueue<Unconfirmed> unconfirmed =
+            new PriorityQueue<>(Comparator.comparingLong(Unconfirmed::index));
+
     /** Whether there was a lease when they were last looked at. */
     private boolean wasLeased;
 
@@ -54,6 +65,31 @@ final class LeaderReads {
     void addFor(int peer, long number) {
         waiting.add(new Asker(peer, number));
         size++;
+    }
+
+    void addUnconfirmed(long ticket, long index) {
+        justAsked.add(new Unconfirmed(ticket, index, node.now));
+        size++;
+    }
+
+    boolean hasUnconfirmed() {
+        return !justAsked.isEmpty() || !unconfirmed.isEmpty();
+    }
+
+    /** Has those go whose entries are committed: at once by the lease, else after a round. */
+    void confirm(boolean isLeased, boolean ownCommitted) {
+        while (!justAsked.isEmpty() && node.now - justAsked.peek().askedNanos > 0) {
+            unconfirmed.add(justAsked.remove());
+        }
+        while (ownCommitted && !unconfirmed.isEmpty() && unconfirmed.peek().index <= node.commitIndex()) {
+            long ticket = unconfirmed.remove().ticket;
+            if (isLeased) {
+                node.output.ready.add(new Output.Ready(ticket, node.commitIndex()));
+                size--;
+            } else {
+                waiting.add(new Asker(NO_PEER, ticket));
+            }
+        }
     }
 
     int size() {
@@ -89,7 +125,7 @@ final class LeaderReads {
 
     /** When reads can go that were asked too late for the lease as it was looked at. */
     long wakeAtNanos() {
-        return wantLease() && wasLeased ? node.now + 1 : Long.MAX_VALUE;
+        return (wantLease() && wasLeased) || !justAsked.isEmpty() ? node.now + 1 : Long.MAX_VALUE;
     }
 
     /** Whether reads wait for a round to begin, and one may. */
@@ -126,6 +162,10 @@ final class LeaderReads {
         rounds.forEach(round -> round.askers.forEach(this::refuse));
         waiting.forEach(this::refuse);
         uncovered.forEach(read -> node.refuse(read.ticket, Outcome.NOT_LEADER));
+        unconfirmed.addAll(justAsked);
+        unconfirmed.forEach(each -> node.refuse(each.ticket, Outcome.NOT_LEADER));
+        unconfirmed.clear();
+        justAsked.clear();
         rounds.clear();
         waiting.clear();
         uncovered.clear();

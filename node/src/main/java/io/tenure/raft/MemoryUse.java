@@ -26,6 +26,6 @@ public record MemoryUse(long dataBytes, long dataBytesMax, int node) {
     public String toString() {
         return "the memory of node " + node + " has room for " + Math.max(0, dataBytesMax) / MIB
                 + " MiB of keys and values, and they take " + dataBytes / MIB
-                + ": writes that add to them are refused; a larger heap (-Xmx) on each such node helps";
+                + ": writes that add to them are refused; a larger heap (-Xmx) on each such node helps, and so does deleting keys";
     }
 }

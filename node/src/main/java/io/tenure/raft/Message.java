@@ -90,6 +90,7 @@ public sealed interface Message extends PeerMessage {
      * @param lagging whether the follower could not serve as a leader: it is far behind in applying, or rejoins
      * @param dataBytesMax what keys and values may come to in the follower's memory; 0 if it does not tell
      * @param outgrown whether it takes no writes only because its data have outgrown its memory
+     * @param diskRoom what its disk has left
      */
     record AppendEntryReply(
             long term,
@@ -103,7 +104,8 @@ public sealed interface Message extends PeerMessage {
             long stamp,
             boolean lagging,
             long dataBytesMax,
-            boolean outgrown)
+            boolean outgrown,
+            DiskRoom diskRoom)
             implements Message {
         /** Of a follower that tells nothing of its memory. */
         public AppendEntryReply(
@@ -117,7 +119,20 @@ public sealed interface Message extends PeerMessage {
                 boolean diskFull,
                 long stamp,
                 boolean lagging) {
-            this(term, seq, leaseGranted, success, matchIndex, receivedIndex, hint, diskFull, stamp, lagging, 0, false);
+            this(
+                    term,
+                    seq,
+                    leaseGranted,
+                    success,
+                    matchIndex,
+                    receivedIndex,
+                    hint,
+                    diskFull,
+                    stamp,
+                    lagging,
+                    0,
+                    false,
+                    DiskRoom.PLENTY);
         }
 
         /** Without a number of the follower's, which does not lag. */

@@ -59,6 +59,7 @@ final class NodeState {
     private HardState hardState;
     private long commitIndex;
     private long uncommittedBytes;
+    private long uncommittedMemoryBytes;
     /** Snapshot that is taking the place of the log, null if none is; and the write that does it. */
     private EntryId installing;
 
@@ -72,6 +73,9 @@ final class NodeState {
 
     /** Whether no writes are taken, as the disk has no room for more. */
     boolean diskFull;
+
+    DiskRoom diskRoom = DiskRoom.PLENTY;
+
     /** When the disk was looked at for that. */
     long diskLookedNanos;
 
@@ -101,7 +105,7 @@ final class NodeState {
         this.now = bootNanos;
         this.promised = new LongestPromise(parameters.clockDrift(), bootNanos, hardState.leasePromisedMillisMax());
         for (long index = commitIndex + 1; index <= log.lastIndex(); index++) {
-            uncommittedBytes += log.entry(index).length();
+            countUncommitted(log.entry(index), 1);
         }
         // The journal writes entries before the hard state: a crash in between leaves a term that only the log knows.
         if (log.last().term() > term()) {
@@ -167,8 +171,12 @@ final class NodeState {
 
     /** What entries take of memory, at most, that the log holds and that are not applied here yet. */
     long unappliedBytes() {
-        long uncommitted = log.lastIndex() - commitIndex;
-        return unapplied.bytes() + uncommittedBytes + uncommitted * Entry.OVERHEAD_BYTES;
+        return unapplied.bytes() + uncommittedMemoryBytes;
+    }
+
+    private void countUncommitted(Entry entry, long sign) {
+        uncommittedBytes += sign * entry.length();
+        uncommittedMemoryBytes += sign * entry.memoryBytes();
     }
 
     /** Bytes of entries that are appended here and not known committed. */
@@ -245,7 +253,7 @@ final class NodeState {
     /** Appends an entry, here and on its way to the disk. */
     void append(Entry entry) {
         log.append(entry);
-        uncommittedBytes += entry.length();
+        countUncommitted(entry, 1);
         durability.append(now, entry);
     }
 
@@ -260,7 +268,7 @@ final class NodeState {
             throw new IllegalStateException("truncation at " + index + " of committed " + commitIndex);
         }
         for (long at = index; at <= log.lastIndex(); at++) {
-            uncommittedBytes -= log.entry(at).length();
+            countUncommitted(log.entry(at), -1);
         }
         log.truncateFrom(index);
         durability.truncateFrom(now, index);
@@ -294,6 +302,7 @@ final class NodeState {
         log.reset(last);
         commitIndex = last.index();
         uncommittedBytes = 0;
+        uncommittedMemoryBytes = 0;
         unapplied.clear();
         truncatedFrom = 0;
         installed = last;
@@ -335,7 +344,7 @@ final class NodeState {
         long bytes = 0;
         while (commitIndex < index) {
             Entry entry = log.entry(++commitIndex);
-            uncommittedBytes -= entry.length();
+            countUncommitted(entry, -1);
             bytes += entry.memoryBytes();
             output.committed.add(entry);
         }
@@ -355,7 +364,16 @@ final class NodeState {
         int count = 0;
         for (long index = first; index <= last; index++) {
             Entry entry = log.entry(index);
-            if (entry.kind() == Entry.Kind.WRITE) {
+            if (entry.keyHash() == Entry.MANY_KEYS) {
+                long[] own = entry.keyHashes();
+                int needed = (int) (count + own.length + last - index);
+                if (own.length == 0 || needed > parameters.limboKeysMax()) {
+                    return Lease.Limbo.ALL;
+                }
+                hashes = needed > hashes.length ? Arrays.copyOf(hashes, 2 * needed) : hashes;
+                System.arraycopy(own, 0, hashes, count, own.length);
+                count += own.length;
+            } else if (entry.kind() == Entry.Kind.WRITE) {
                 hashes[count++] = entry.keyHash();
             }
         }
@@ -363,13 +381,14 @@ final class NodeState {
     }
 
     /**
-     * Forgets entries that are committed, on disk, and needed by no peer, but for the last few; and of others what is beyond the
+     * Forgets entries that are applied, on disk, and needed by no peer, but for the last few; and of others what is beyond the
      * memory for slow followers. Most entries so die young, which garbage collection is made for.
      *
      * @param neededFrom index of the first entry that a follower within reach may yet be sent
      */
     void evict(long neededFrom) {
-        long settled = Math.min(commitIndex, durability.durableIndex());
+        // What is not applied stays: conditions are judged by it.
+        long settled = Math.min(commitIndexToTell(), durability.durableIndex());
         log.evict(Math.min(settled, neededFrom - 1), Math.min(RaftLog.SPARE_BYTES, parameters.logWindowBytesMax()));
         log.evict(settled, parameters.logWindowBytesMax());
     }

@@ -33,6 +33,8 @@ final class Progress {
     private boolean fetchFailed;
     /** Whether the follower takes no writes, as its disk is full. */
     private boolean diskFull;
+
+    private DiskRoom diskRoom = DiskRoom.PLENTY;
     /** Whether it is far behind in applying. */
     private boolean lagging;
     /** Whether the link to it is lost, and nothing was heard of it since. */
@@ -87,6 +89,11 @@ final class Progress {
         return diskFull;
     }
 
+    /** As it said last. */
+    DiskRoom diskRoom() {
+        return diskRoom;
+    }
+
     /** Whether what is sent has a way to it, as far as is known. */
     boolean isReachable() {
         return !unreachable;
@@ -110,6 +117,7 @@ final class Progress {
     /** What the follower says of itself; told before what else its answer says. */
     void onState(Message.AppendEntryReply reply) {
         diskFull = reply.diskFull();
+        diskRoom = reply.diskRoom();
         lagging = reply.lagging();
         if (reply.stamp() > 0) { // The newest that has come, not the largest: after a restart its numbers begin anew.
             stamp = reply.stamp();

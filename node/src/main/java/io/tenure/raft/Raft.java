@@ -59,6 +59,10 @@ public final class Raft {
             onAwait(await);
         } else if (input instanceof Input.Read read) {
             onRead(read);
+        } else if (input instanceof Input.Confirm confirm) {
+            onConfirm(confirm);
+        } else if (input instanceof Input.DiskLeft disk) {
+            node.diskRoom = disk.room();
         } else if (input instanceof Input.ReadHere read) {
             onReadHere(read);
         } else if (input instanceof Input.Applied applied) {
@@ -135,6 +139,11 @@ public final class Raft {
     /** What of that is left once all is applied that the log holds; less than nothing if there is too much. */
     public long memoryLeftBytes() {
         return node.memory.leftBytes(role instanceof Leader, node.unappliedBytes());
+    }
+
+    /** Whether this node leads, and disks have room for deletions only. */
+    public boolean takesOnlyDeletions() {
+        return role instanceof Leader leader && leader.takesOnlyDeletions();
     }
 
     /** What keys and values may come to on this node, as the core was told. */
@@ -593,6 +602,14 @@ public final class Raft {
             leader.await(await.ticket(), await.index());
         } else {
             node.refuse(await.ticket(), Outcome.UNKNOWN);
+        }
+    }
+
+    private void onConfirm(Input.Confirm confirm) {
+        if (role instanceof Leader leader) {
+            leader.confirm(confirm.ticket(), confirm.index());
+        } else {
+            node.refuse(confirm.ticket(), Outcome.NOT_LEADER);
         }
     }
 

@@ -70,6 +70,11 @@ final class DamagedFolder {
             pairs.add(new DamagedPair(disk, pair));
             return pairs.get(pairs.size() - 1);
         });
+        if (metadataLost) {
+            long inLog =
+                    pairs.stream().mapToLong(pair -> pair.switchIndex).max().orElse(0);
+            metadata = metadata.withSwitchAt(Math.max(inLog, snapshot == null ? 0 : snapshot.switchIndex()));
+        }
         if (snapshotProblem == null && snapshotNeeded() > 0 && snapshot == null) {
             snapshotProblem =
                     folder.snapshot() + ": the file is missing; the log begins after entry " + snapshotNeeded();

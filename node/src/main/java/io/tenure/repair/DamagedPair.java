@@ -2,6 +2,7 @@ package io.tenure.repair;
 
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFile;
+import io.tenure.entry.Format;
 import io.tenure.entry.IndexRecord;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.LogPair;
@@ -31,6 +32,9 @@ final class DamagedPair implements SegmentScan.Findings {
 
     /** How many are damaged. */
     long damaged;
+
+    /** Of the switch of formats, if it is here; else 0. */
+    long switchIndex;
 
     /** How the reading of it has ended. */
     SegmentScan.Result result;
@@ -104,6 +108,7 @@ final class DamagedPair implements SegmentScan.Findings {
 
     @Override
     public void entry(long entryIndex, Entry entry, boolean recordLost) {
+        switchIndex = Format.isSwitch(entry) ? entryIndex : switchIndex;
         if (recordLost && entry.kind() == Entry.Kind.WRITE) {
             tagsLostUpTo = entryIndex;
         }

@@ -2,6 +2,7 @@ package io.tenure.repair;
 
 import io.tenure.disk.Disk;
 import io.tenure.disk.DiskFullException;
+import io.tenure.entry.Format;
 import io.tenure.folder.Identity;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.LogFolder;
@@ -10,6 +11,7 @@ import io.tenure.folder.Metadata;
 import io.tenure.folder.MetadataFiles;
 import io.tenure.folder.Segment;
 import io.tenure.handoff.ReceivedSnapshot;
+import io.tenure.handoff.SnapshotHeader;
 import io.tenure.journal.Journal;
 import io.tenure.journal.JournalFailure;
 import io.tenure.journal.LogFiles;
@@ -249,6 +251,7 @@ public final class Repair implements AutoCloseable {
                 replacement = !isOther && agreement == Agreement.AGREES ? place.trust(log.at(index)) : null;
             }
             if (replacement != null) {
+                noteSwitch(Format.isSwitch(replacement.entry()) ? index : 0);
                 replacements.put(index, replacement);
                 needs = null;
                 keepWhatFollows(index + 1);
@@ -314,9 +317,7 @@ public final class Repair implements AutoCloseable {
                 return wanted;
             }
             ReceivedSnapshot received = snapshots.verify();
-            boolean helps = received != null
-                    && room.attempt(
-                            "take a snapshot", () -> place(received.header().last()));
+            boolean helps = received != null && room.attempt("take a snapshot", () -> place(received.header()));
             return helps ? wanted : 0;
         } catch (IOException e) {
             throw JournalFailure.of("take a snapshot", folder.path(), e);
@@ -345,7 +346,7 @@ public final class Repair implements AutoCloseable {
         scan = lost.scan(disk, folder, identity);
         source = new RepairSource(disk, folder, scan);
         Metadata metadata = scan.metadata;
-        if (metadata != null && !metadata.identity().equals(identity)) {
+        if (metadata != null && !metadata.identity().plain().equals(identity)) {
             throw JournalException.foreign(folder.path(), metadata.identity(), identity);
         }
         mustForget = lost.hasLost(scan);
@@ -435,6 +436,13 @@ public final class Repair implements AutoCloseable {
         return changed;
     }
 
+    /** Before something of a later format is put in the folder; 0 if it is of the first. */
+    private void noteSwitch(long index) throws IOException {
+        if (index > 0 && !scan.metadataLost) {
+            scan.metadata = new MetadataFiles(disk, folder.path()).writeSwitch(scan.metadata, index);
+        }
+    }
+
     private void noteLostTags(DamagedPair pair) throws IOException {
         if (pair.tagsLostUpTo() > scan.metadata.tagsLostUpTo()) {
             scan.metadata =
@@ -462,7 +470,9 @@ public final class Repair implements AutoCloseable {
     }
 
     /** Puts the verified snapshot in its place; false if it can't be told yet whether the log goes on after it. */
-    private boolean place(EntryId last) throws IOException {
+    private boolean place(SnapshotHeader header) throws IOException {
+        EntryId last = header.last();
+        noteSwitch(header.switchIndex());
         MetadataFiles files = new MetadataFiles(disk, folder.path());
         boolean reached = scan.lastIndex() >= last.index() && scan.snapshotNeeded() > 0;
         boolean isBase = scan.metadata.logStart().base().equals(last);

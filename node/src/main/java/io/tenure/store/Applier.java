@@ -1,5 +1,6 @@
 package io.tenure.store;
 
+import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
@@ -10,8 +11,10 @@ import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotTask;
 import io.tenure.handoff.Stage;
 import io.tenure.handoff.WritesDone;
+import io.tenure.protocol.Limits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,6 +23,9 @@ import java.util.List;
  */
 public final class Applier implements Stage {
     private static final int BATCHES_A_TURN = 64;
+
+    /** Answers are copies, which wait for the network. */
+    private static final long READ_BYTES_A_TURN = 8 << 20;
     /** Entries whose keys are looked for together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
@@ -41,6 +47,7 @@ public final class Applier implements Stage {
     private ApplyBatch loading;
 
     private long cleanAtNanos = NEVER;
+    private long readBytes;
 
     /** Is told of all entries that are applied; not of those replayed at a restart. */
     public interface AppliedListener {
@@ -71,6 +78,7 @@ public final class Applier implements Stage {
 
     @Override
     public int doWork() {
+        readBytes = 0;
         for (int batch = 0; batch < BATCHES_A_TURN && !store.isLoading(); batch++) {
             if (loading != null) {
                 applyEntries(loading);
@@ -132,7 +140,7 @@ public final class Applier implements Stage {
             }
             // A snapshot may have brought more than it was loaded for.
             if (index > store.appliedIndex()) {
-                apply(entries.get(i));
+                apply(index, entries.get(i));
             }
         }
         if (index - 1 > store.appliedIndex()) {
@@ -143,7 +151,7 @@ public final class Applier implements Stage {
     private void applyEntries(ApplyBatch batch) {
         apply(batch.firstIndex(), batch.entries());
         if (batch.snapshot() != null) {
-            SnapshotHeader header = batch.snapshot().header();
+            SnapshotHeader header = batch.snapshot().header().withSwitchAt(store.switchIndex());
             // After a snapshot that brought more than it was loaded for, the state is not the one that was asked for.
             boolean isAsked = header.last().index() == store.appliedIndex();
             order(
@@ -172,25 +180,36 @@ public final class Applier implements Stage {
         if (!batch.writes().isEmpty()) {
             answer(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
         }
+        for (Answer verdict : batch.verdicts()) {
+            answer(verdict);
+        }
         for (ApplyBatch.Read read : batch.reads()) {
-            answer(new Reply(
-                    read.ticket(),
-                    Outcome.DONE,
-                    batch.term(),
-                    batch.leaderId(),
-                    store.appliedIndex(),
-                    0,
-                    store.get(read.key())));
+            answer(read(batch, read));
         }
         listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
     }
 
-    private void apply(Entry entry) {
-        parser.parse(entry.bytes(), entry.offset(), entry.length());
-        switch (parser.operation()) {
-            case SET -> parser.giveKeyValue(entry.keyHash(), store);
-            case NO_OP -> {}
+    /** Between two batches, so all keys are of one state. */
+    private Answer read(ApplyBatch batch, ApplyBatch.Read read) {
+        if (readBytes > READ_BYTES_A_TURN) {
+            return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
         }
+        List<byte[]> found = new ArrayList<>(read.keys().size());
+        long bytesBefore = readBytes;
+        for (byte[] key : read.keys()) {
+            byte[] keyValue = store.find(key);
+            found.add(keyValue);
+            readBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
+            if (readBytes - bytesBefore > Limits.ANSWER_BYTES_MAX) {
+                return new Answer.Invalid(read.ticket(), Limits.ANSWER_TOO_LARGE);
+            }
+        }
+        return new Reply(read.ticket(), Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
+    }
+
+    private void apply(long index, Entry entry) {
+        parser.parse(entry.bytes(), entry.offset(), entry.length());
+        store.apply(index, entry.keyHash(), parser);
     }
 
     private void answer(Answer answer) {

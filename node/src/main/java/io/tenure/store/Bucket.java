@@ -96,6 +96,11 @@ final class Bucket {
         return 4 * (used + 1) <= 3 * slots.length;
     }
 
+    /** Whether so many keys were deleted that a smaller one should take its place. */
+    boolean isSparse() {
+        return slots.length > SLOTS_MIN && 5 * living < 2 * slots.length;
+    }
+
     void replace(int at, long place) {
         SLOTS.setRelease(slots, at, (slots[at] & ~PLACE) | place);
     }

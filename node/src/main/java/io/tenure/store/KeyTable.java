@@ -181,6 +181,11 @@ final class KeyTable {
         return read(hash, key, Slabs::keyValue);
     }
 
+    /** The same without its value. */
+    byte[] getStamped(long hash, byte[] key) {
+        return read(hash, key, Slabs::stampedKey);
+    }
+
     /** Length of the key's value, -1 if it is absent. */
     int valueLength(long hash, byte[] key) {
         Integer length = read(hash, key, Slabs::valueLength);
@@ -254,11 +259,27 @@ final class KeyTable {
     /** Sets the key of a {@link KeyValue}, whose hash is {@code hash}. */
     void set(long hash, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        set(hash, keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
+        set(
+                hash,
+                keyValue,
+                KeyValue.keyStart(),
+                keyEnd,
+                keyEnd,
+                keyValue.length,
+                KeyValue.revision(keyValue),
+                KeyValue.deadlineMillis(keyValue));
     }
 
     /** Sets a key, whose hash is {@code hash}; it and its value lie in {@code bytes}. */
-    void set(long hash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd) {
+    void set(
+            long hash,
+            byte[] bytes,
+            int keyStart,
+            int keyEnd,
+            int valueStart,
+            int valueEnd,
+            long revision,
+            long deadlineMillis) {
         Bucket bucket = bucketOf(hash);
         int free = -1;
         int at = bucket.home(hash);
@@ -268,8 +289,9 @@ final class KeyTable {
             at = bucket.next(at);
             slot = bucket.slot(at);
         }
-        long place = slabs.append(bytes, keyStart, keyEnd - keyStart, valueStart, valueEnd - valueStart);
-        dataBytes += dataBytesOf(keyEnd - keyStart, valueEnd - valueStart);
+        long place = slabs.append(
+                bytes, keyStart, keyEnd - keyStart, valueStart, valueEnd - valueStart, revision, deadlineMillis);
+        dataBytes += dataBytesOf(keyEnd - keyStart, valueEnd - valueStart + Slabs.deadlineBytes(deadlineMillis));
         if (slot != Bucket.EMPTY) {
             keepForImages(bucket, hash);
             bucket.replace(at, place);
@@ -283,6 +305,10 @@ final class KeyTable {
             bucket.add(free < 0 ? at : free, hash, place);
             size++;
         }
+        cleanForWrite();
+    }
+
+    private void cleanForWrite() {
         movesDue += MOVED_A_WRITE;
         if (movesDue >= Slabs.GROUP) {
             movesDue = 0;
@@ -300,6 +326,12 @@ final class KeyTable {
                 bucket.kill(at);
                 drop(Bucket.placeIn(slot));
                 size--;
+                if (bucket.isSparse()) {
+                    Bucket smaller = bucket.resized(imagesTaken);
+                    slotCount += smaller.size() - bucket.size();
+                    publish(smaller, hash);
+                }
+                cleanForWrite();
                 return true;
             }
             at = bucket.next(at);

@@ -1,13 +1,21 @@
 package io.tenure.store;
 
+import io.tenure.entry.Format;
+import io.tenure.entry.KeyValue;
+import io.tenure.entry.LineParser;
+import io.tenure.entry.Operation;
+import io.tenure.entry.SessionTag;
+import io.tenure.handoff.Receipt;
 import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Which writes the log already holds, by session and request number, applied or not. The leader asks it before it
@@ -38,6 +46,15 @@ public final class SessionTable {
     private long evictedUpTo;
     private long tagsLostUpTo;
     private long foundIndex;
+    private Receipt foundReceipt;
+
+    /** Of the switch of formats, 0 before: a leader of the first release took any number for a session. */
+    private long switchIndex;
+
+    private final LineParser parser = new LineParser();
+
+    /** Term of the entry before {@link #firstUndoable}. */
+    private long committedTerm = EntryId.NONE.term();
     /** Of all windows. */
     private long slots;
     /** The one that was used last, and so is the last in the order of {@link #sessions}; null if it is not known. */
@@ -77,6 +94,7 @@ public final class SessionTable {
         if (known != null) {
             foundIndex = known.indexOf(number);
             if (foundIndex > 0) {
+                foundReceipt = known.receiptOf(number);
                 return Answer.FOUND;
             }
             if (known.isTooOld(number)) {
@@ -96,27 +114,55 @@ public final class SessionTable {
         return foundIndex;
     }
 
+    /** What that request did. */
+    public Receipt foundReceipt() {
+        return foundReceipt;
+    }
+
     /** The entry stands at {@code index} of the log now. */
     public void onAppend(long index, Entry entry) {
         if (undoable.isEmpty()) {
             firstUndoable = index;
         }
+        Entry before = undoable.peekLast();
         undoable.add(entry);
+        switchIndex = Format.isSwitch(entry) ? index : switchIndex;
+        if (entry.session() == SessionTag.LEADER) {
+            return;
+        }
         if (entry.session() != Entry.NO_SESSION) {
-            SessionWindow known = find(entry.session());
+            long session = SessionTag.session(entry.session());
+            SessionWindow known = find(session);
             if (known == null) {
                 known = new SessionWindow(window, evictedUpTo);
-                sessions.put(entry.session(), known);
+                sessions.put(session, known);
                 slots += known.slots();
             }
             int slotsBefore = known.slots();
-            known.put(entry.number(), index);
+            known.put(entry.number(), index, receiptOf(entry));
             slots += known.slots() - slotsBefore;
             evict();
-        } else if (entry.kind() == Entry.Kind.WRITE) {
+        } else if (!entry.opensTerm(before == null ? committedTerm : before.term())) {
             // Its tag was lost, here or in the log that it was replicated from.
             onTagsLost(index);
         }
+    }
+
+    private Receipt receiptOf(Entry entry) {
+        if (switchIndex == 0 || !SessionTag.isJudged(entry.session())) {
+            return Receipt.CHANGED;
+        }
+        if (entry.keyHash() == Entry.NO_KEY) {
+            return new Receipt(SessionTag.hasHeld(entry.session()) ? Receipt.Kind.UNCHANGED : Receipt.Kind.FAILED, 0);
+        }
+        if (!Operation.SET.begins(entry) || !parser.tryParse(entry)) {
+            return Receipt.CHANGED;
+        }
+        byte[] keyValue = parser.keyValue();
+        OptionalLong number = KeyValue.number(keyValue);
+        return number.isPresent()
+                ? new Receipt(Receipt.Kind.NUMBER, number.getAsLong())
+                : new Receipt(Receipt.Kind.LENGTH, KeyValue.valueLength(keyValue));
     }
 
     /**
@@ -124,12 +170,14 @@ public final class SessionTable {
      * well, as they speak of entries: one beyond the log's end would refuse sessions that nothing can be hidden from.
      */
     public void onTruncate(long index) {
+        switchIndex = index <= switchIndex ? 0 : switchIndex;
         evictedUpTo = Math.min(evictedUpTo, index - 1);
         tagsLostUpTo = Math.min(tagsLostUpTo, index - 1);
         while (!undoable.isEmpty() && firstUndoable + undoable.size() > index) {
             long last = firstUndoable + undoable.size() - 1;
             Entry entry = undoable.pollLast();
-            SessionWindow known = entry.session() == Entry.NO_SESSION ? null : find(entry.session());
+            SessionWindow known =
+                    entry.session() == Entry.NO_SESSION ? null : find(SessionTag.session(entry.session()));
             if (known != null) {
                 known.remove(entry.number(), last, index - 1);
             }
@@ -139,7 +187,7 @@ public final class SessionTable {
     /** Entries up to {@code index} are committed: they will never be truncated. */
     public void onCommit(long index) {
         while (!undoable.isEmpty() && firstUndoable <= index) {
-            undoable.poll();
+            committedTerm = undoable.poll().term();
             firstUndoable++;
         }
     }
@@ -175,6 +223,8 @@ public final class SessionTable {
         slots = 0;
         latest = null;
         undoable.clear();
+        switchIndex = header.switchIndex();
+        committedTerm = header.last().term();
         firstUndoable = header.last().index() + 1;
         evictedUpTo = header.evictedUpTo();
         tagsLostUpTo = header.tagsLostUpTo();

@@ -1,5 +1,7 @@
 package io.tenure.store;
 
+import io.tenure.handoff.Receipt;
+import io.tenure.handoff.Receipts;
 import io.tenure.handoff.SessionRecord;
 import java.util.List;
 
@@ -18,6 +20,9 @@ final class SessionWindow {
     private final long unknownUpTo;
 
     private long[] indexBySlot;
+
+    /** By slot; null as long as no request had more to tell than that it is done. */
+    private Receipts receipts;
     /** Whether a snapshot has that array: it is copied before it changes, so that ordering one copies nothing. */
     private boolean isShared;
 
@@ -50,6 +55,11 @@ final class SessionWindow {
         lastIndex = record.lastIndex();
         for (int below = 0; below < count; below++) {
             indexBySlot[slot(highest - below)] = record.indexes().get(below);
+            keep(
+                    highest - below,
+                    record.receipts().isEmpty()
+                            ? Receipt.CHANGED
+                            : record.receipts().get(below));
         }
     }
 
@@ -69,11 +79,16 @@ final class SessionWindow {
         long[] shared = indexBySlot;
         long top = highest;
         isShared = true;
-        List<Long> indexes = SessionRecord.indexesOf((int) judged, below -> {
+        List<Long> indexes = SessionRecord.listOf((int) judged, below -> {
             long at = below < shared.length ? shared[(int) ((top - below) % shared.length)] : 0;
             return at <= index ? at : 0;
         });
-        return new SessionRecord(id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes);
+        Receipts kept = receipts;
+        List<Receipt> told = SessionRecord.listOf(
+                kept == null ? 0 : indexes.size(),
+                below -> indexes.get(below) == 0 ? Receipt.CHANGED : kept.get((int) ((top - below) % shared.length)));
+        return new SessionRecord(
+                id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes, told);
     }
 
     /** Log index of the request, 0 if it is not in the window or was never appended. */
@@ -81,6 +96,20 @@ final class SessionWindow {
         return number > highest || hasLeft(number) || number <= highest - indexBySlot.length
                 ? 0
                 : indexBySlot[slot(number)];
+    }
+
+    /** Of a request that has an index. */
+    Receipt receiptOf(long number) {
+        return receipts == null ? Receipt.CHANGED : receipts.get(slot(number));
+    }
+
+    private void keep(long number, Receipt receipt) {
+        if (receipts == null && receipt.kind() != Receipt.Kind.CHANGED) {
+            receipts = new Receipts(indexBySlot.length);
+        }
+        if (receipts != null) {
+            receipts.set(slot(number), receipt);
+        }
     }
 
     /** Whether the number, if it is not found, is so old that nothing is known of it. */
@@ -97,9 +126,9 @@ final class SessionWindow {
         return forgottenUpTo;
     }
 
-    /** Request numbers that there is room for. */
+    /** What it takes of memory, in longs. */
     int slots() {
-        return indexBySlot.length;
+        return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
     }
 
     /** Largest log index of the session. */
@@ -107,7 +136,7 @@ final class SessionWindow {
         return lastIndex;
     }
 
-    void put(long number, long index) {
+    void put(long number, long index, Receipt receipt) {
         unshare();
         lastIndex = Math.max(lastIndex, index);
         if (number > highest) {
@@ -115,9 +144,11 @@ final class SessionWindow {
         }
         if (number > highest - indexBySlot.length) {
             indexBySlot[slot(number)] = index;
+            keep(number, receipt);
         } else if (!hasLeft(number)) {
             resize(Math.min(window, roundedUp(highest - number + 1)));
             indexBySlot[slot(number)] = index;
+            keep(number, receipt);
         }
     }
 
@@ -136,6 +167,7 @@ final class SessionWindow {
     private void unshare() {
         if (isShared) {
             indexBySlot = indexBySlot.clone();
+            receipts = receipts == null ? null : receipts.copy();
             isShared = false;
         }
     }
@@ -167,9 +199,14 @@ final class SessionWindow {
         long[] old = indexBySlot;
         int oldLength = old.length;
         indexBySlot = new long[slots];
+        Receipts oldReceipts = receipts;
+        receipts = oldReceipts == null ? null : new Receipts(slots);
         for (long below = 0; below < Math.min(oldLength, highest); below++) {
             long number = highest - below;
             indexBySlot[slot(number)] = old[(int) (number % oldLength)];
+            if (oldReceipts != null) {
+                keep(number, oldReceipts.get((int) (number % oldLength)));
+            }
         }
     }
 

@@ -14,7 +14,8 @@ import java.util.Arrays;
  *
  * <p>One thread writes. Any thread that has found a place in the table may read there, as the table says.
  *
- * <p>A record begins with four bytes: whether it is dead (1 bit, for the writer alone), the length of the key (13), of the value (18).
+ * <p>A record begins with four bytes: whether it is dead (1 bit, for the writer alone), the length of the key (13), of the value (18). Eight
+ * more have the revision, and in their highest bit whether a deadline follows. Then come key, value, and that deadline.
  */
 final class Slabs {
     /** Bits of a place: the number of its slab, then where in it the record begins, in units of four bytes. */
@@ -23,7 +24,10 @@ final class Slabs {
     /** Records that are moved together. */
     static final int GROUP = 32;
 
-    static final int HEADER_BYTES = 4;
+    static final int HEADER_BYTES = 12;
+
+    private static final int UNIT_BYTES = 4;
+    private static final long DEADLINE_BIT = 1L << 63;
 
     /** What is not living of all that is held may always come to such a share of what is. */
     static final int SLACK_SHARE = 5;
@@ -56,6 +60,7 @@ final class Slabs {
     private static final long ALIGNMENT = 8;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SLABS = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final int regionBytes;
@@ -103,7 +108,7 @@ final class Slabs {
         boolean fits = regionBytes > 0 && regionBytes <= REGION_BYTES_MAX;
         this.slabBytesMax = fits ? regionBytes : SLAB_BYTES_USUAL;
         this.sharingBytesMax = Math.min(slabBytesMax / 4, VALUE_LENGTH);
-        this.offsetBits = Integer.numberOfTrailingZeros(slabBytesMax / HEADER_BYTES);
+        this.offsetBits = Integer.numberOfTrailingZeros(slabBytesMax / UNIT_BYTES);
     }
 
     /** The slab of a place, or null; any thread. */
@@ -119,7 +124,7 @@ final class Slabs {
 
     /** Where a record begins in its slab. */
     int offsetOf(long place) {
-        return (int) (place & ((1L << offsetBits) - 1)) * HEADER_BYTES;
+        return (int) (place & ((1L << offsetBits) - 1)) * UNIT_BYTES;
     }
 
     private int numberOf(long place) {
@@ -127,13 +132,14 @@ final class Slabs {
     }
 
     private long placeOf(int number, int offset) {
-        return ((long) number << offsetBits) | (offset / HEADER_BYTES);
+        return ((long) number << offsetBits) | (offset / UNIT_BYTES);
     }
 
     static int keyLength(byte[] slab, int offset) {
         return (header(slab, offset) >>> KEY_SHIFT) & KEY_LENGTH;
     }
 
+    /** With the deadline, if there is one. */
     static int valueLength(byte[] slab, int offset) {
         int length = header(slab, offset) & VALUE_LENGTH;
         return length < VALUE_LENGTH ? length : slab.length - HEADER_BYTES - keyLength(slab, offset);
@@ -156,12 +162,29 @@ final class Slabs {
 
     /** A copy of the record as a {@link KeyValue}. */
     static byte[] keyValue(byte[] slab, int offset) {
-        return KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength(slab, offset), valueLength(slab, offset));
+        return copyOut(slab, offset, true);
+    }
+
+    /** The same without its value. */
+    static byte[] stampedKey(byte[] slab, int offset) {
+        return copyOut(slab, offset, false);
+    }
+
+    private static byte[] copyOut(byte[] slab, int offset, boolean withValue) {
+        long stamp = (long) LONGS.get(slab, offset + UNIT_BYTES);
+        boolean hasDeadline = (stamp & DEADLINE_BIT) != 0;
+        int keyLength = keyLength(slab, offset);
+        int valueLength = valueLength(slab, offset) - (hasDeadline ? Long.BYTES : 0);
+        long deadlineMillis = hasDeadline ? (long) LONGS.get(slab, offset + HEADER_BYTES + keyLength + valueLength) : 0;
+        return KeyValue.stamp(
+                KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength, withValue ? valueLength : 0),
+                stamp & ~DEADLINE_BIT,
+                deadlineMillis);
     }
 
     /** What a record takes. */
     static int recordBytes(int keyLength, int valueLength) {
-        return (HEADER_BYTES + keyLength + valueLength + HEADER_BYTES - 1) & -HEADER_BYTES;
+        return (HEADER_BYTES + keyLength + valueLength + UNIT_BYTES - 1) & -UNIT_BYTES;
     }
 
     /** What a record takes with the slack that is allowed for it, wherever it lies. */
@@ -174,20 +197,45 @@ final class Slabs {
     long copy(long place) {
         byte[] slab = slabOf(place);
         int offset = offsetOf(place);
-        int keyStart = offset + HEADER_BYTES;
         int keyLength = keyLength(slab, offset);
-        return append(slab, keyStart, keyLength, keyStart + keyLength, valueLength(slab, offset));
+        int valueLength = valueLength(slab, offset);
+        long copy = reserve(keyLength, valueLength);
+        System.arraycopy(slab, offset, slabOf(copy), offsetOf(copy), HEADER_BYTES + keyLength + valueLength);
+        return copy;
+    }
+
+    /** What a deadline adds to the length of a value. */
+    static int deadlineBytes(long deadlineMillis) {
+        return deadlineMillis == 0 ? 0 : Long.BYTES;
     }
 
     /** Appends a record of a key and a value, which lie in {@code bytes}; returns its place. */
-    long append(byte[] bytes, int keyStart, int keyLength, int valueStart, int valueLength) {
-        int length = recordBytes(keyLength, valueLength);
-        int number = length > sharingBytesMax ? open(HEADER_BYTES + keyLength + valueLength) : headWithRoom(length);
-        byte[] slab = slabs[number];
-        int offset = used[number];
-        INTS.set(slab, offset, (keyLength << KEY_SHIFT) | Math.min(valueLength, VALUE_LENGTH));
+    long append(
+            byte[] bytes,
+            int keyStart,
+            int keyLength,
+            int valueStart,
+            int valueLength,
+            long revision,
+            long deadlineMillis) {
+        int storedLength = valueLength + deadlineBytes(deadlineMillis);
+        long place = reserve(keyLength, storedLength);
+        byte[] slab = slabOf(place);
+        int offset = offsetOf(place);
+        INTS.set(slab, offset, (keyLength << KEY_SHIFT) | Math.min(storedLength, VALUE_LENGTH));
+        LONGS.set(slab, offset + UNIT_BYTES, revision | (deadlineMillis == 0 ? 0 : DEADLINE_BIT));
         System.arraycopy(bytes, keyStart, slab, offset + HEADER_BYTES, keyLength);
         System.arraycopy(bytes, valueStart, slab, offset + HEADER_BYTES + keyLength, valueLength);
+        if (deadlineMillis != 0) {
+            LONGS.set(slab, offset + HEADER_BYTES + keyLength + valueLength, deadlineMillis);
+        }
+        return place;
+    }
+
+    private long reserve(int keyLength, int valueLength) {
+        int length = recordBytes(keyLength, valueLength);
+        int number = length > sharingBytesMax ? open(HEADER_BYTES + keyLength + valueLength) : headWithRoom(length);
+        int offset = used[number];
         used[number] += length;
         living[number] += length;
         livingBytes += length;

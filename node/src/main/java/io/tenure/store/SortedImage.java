@@ -1,6 +1,6 @@
 package io.tenure.store;
 
-import io.tenure.entry.KeyValue;
+import io.tenure.entry.KeyOrder;
 import io.tenure.handoff.SnapshotValues;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +27,7 @@ final class SortedImage implements SnapshotValues {
     }
 
     private final KeyTable.Image image;
+    private final KeyOrder order;
     private Phase phase = Phase.TAKE;
     /** Places as the table has them, then with the number of the range before each. */
     private final LongList places;
@@ -59,7 +60,9 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    SortedImage(KeyTable.Image image) {
+    /** Makes one of a state whose log has its switch of formats there; 0 if it has none. */
+    SortedImage(KeyTable.Image image, long switchIndex) {
+        this.order = KeyOrder.ofSnapshot(switchIndex);
         this.image = image;
         this.places = image.newList();
     }
@@ -103,7 +106,7 @@ final class SortedImage implements SnapshotValues {
         for (int next = 0; next < count; next += every) {
             sample.add(image.key(places.get(next)));
         }
-        sample.sort(KeyValue::compareKeys);
+        sample.sort(order);
         bounds = new byte[ranges - 1][];
         Arrays.setAll(bounds, i -> sample.get((int) ((i + 1L) * sample.size() / ranges)));
         ends = new int[ranges];
@@ -167,7 +170,7 @@ final class SortedImage implements SnapshotValues {
         int high = bounds.length;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (KeyValue.compareKey(bounds[middle], slab, from, to) <= 0) {
+            if (order.compare(bounds[middle], slab, from, to) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -198,7 +201,7 @@ final class SortedImage implements SnapshotValues {
             inOrder[i] = new Sorted(image.key(place), place);
         }
         places.forgetBefore(ends[next]);
-        Arrays.sort(inOrder, (a, b) -> KeyValue.compareKeys(a.key, b.key));
+        Arrays.sort(inOrder, (a, b) -> order.compare(a.key, b.key));
     }
 
     @Override

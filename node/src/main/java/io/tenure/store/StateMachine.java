@@ -3,6 +3,7 @@ package io.tenure.store;
 import io.tenure.entry.KeyHash;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.KeyValueSink;
+import io.tenure.entry.LineParser;
 import io.tenure.handoff.SnapshotValues;
 import io.tenure.handoff.StoreReader;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,14 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     private final MemoryBounds bounds;
     private final KeyTable values;
+    private final EscapeSample escapes = new EscapeSample();
+    private final AtomicLong transactionMark = new AtomicLong();
     private volatile long appliedIndex;
+    private volatile long switchIndex;
+
+    /** Of what is set now. */
+    private long revision;
+
     /** Raised before the values are set that it stands for. */
     private volatile long reflectedIndex;
     /** Snapshots of which the loading has begun. */
@@ -73,7 +81,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     @Override
     public boolean holdsAsLong(byte[] key, int valueLength) {
-        return values.valueLength(KeyHash.of(key), key) >= valueLength;
+        return valueLength(key) >= valueLength;
     }
 
     /** What slabs and slots take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
@@ -132,7 +140,37 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     @Override
     public byte[] find(byte[] key) {
-        return values.get(KeyHash.of(key), key);
+        return withRevision(values.get(KeyHash.of(key), key));
+    }
+
+    /** As {@link #find}, but the value is left empty. */
+    public byte[] findStamped(byte[] key) {
+        return withRevision(values.getStamped(KeyHash.of(key), key));
+    }
+
+    /** In bytes, with those of a deadline; -1 if the key is absent. */
+    public int valueLength(byte[] key) {
+        return values.valueLength(KeyHash.of(key), key);
+    }
+
+    private byte[] withRevision(byte[] found) {
+        boolean isFromBefore = found != null && KeyValue.revision(found) == 0;
+        return isFromBefore ? KeyValue.stamp(found, switchIndex, KeyValue.deadlineMillis(found)) : found;
+    }
+
+    @Override
+    public long transactionMark() {
+        return transactionMark.get();
+    }
+
+    /** Index of the switch of formats, and so the revision of all keys from before; 0 until it is applied. Any thread. */
+    public long switchIndex() {
+        return switchIndex;
+    }
+
+    /** About what a snapshot would take of a disk. Any thread. */
+    public long snapshotBytes() {
+        return (long) (dataBytes * escapes.growth());
     }
 
     @Override
@@ -147,9 +185,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         if (applied < leastIndex || applied == LOADING) {
             return null;
         }
+        long mark = transactionMark();
         byte[] keyValue = find(key);
         long reflected = reflectedIndex;
-        return loads.get() == before ? new Found(keyValue, applied, Math.max(applied, reflected)) : null;
+        return loads.get() == before && isWhole(mark)
+                ? new Found(keyValue, applied, Math.max(applied, reflected))
+                : null;
     }
 
     /** The value of the key, or null if it is absent. */
@@ -175,10 +216,44 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** Sets a key; visible at once, covered by the next {@link #advanceTo}. */
+    /** Does what the line at {@code index} says, which {@code line} has just parsed; visible at once, covered by the next {@link #advanceTo}. */
+    void apply(long index, long keyHash, LineParser line) {
+        // Snapshots of the first format have no revisions, and all nodes must tell the same.
+        revision = switchIndex == 0 ? 0 : index;
+        switch (line.operation()) {
+            case SET, DEL, EXPIRE -> change(keyHash, line);
+            case TXN -> {
+                transactionMark.incrementAndGet();
+                do {
+                    change(line.changedKeyHash(), line);
+                } while (line.nextChange());
+                transactionMark.incrementAndGet();
+            }
+            case FORMAT -> switchIndex = index;
+            case NO_OP -> {}
+        }
+    }
+
+    private void change(long keyHash, LineParser line) {
+        switch (line.change()) {
+            case SET -> line.giveKeyValue(keyHash, this);
+            case DEL -> values.delete(keyHash, KeyValue.keyBytes(line.keyValue()));
+            case EXPIRE -> {
+                byte[] found = values.get(keyHash, KeyValue.keyBytes(line.keyValue()));
+                if (found != null) {
+                    values.set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), line.deadlineMillis()));
+                }
+            }
+            default -> throw new IllegalArgumentException(line.change() + " changes no key");
+        }
+    }
+
     @Override
-    public void set(long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd) {
-        values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd);
+    public void set(
+            long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis) {
+        escapes.onField(bytes, keyStart, keyEnd);
+        escapes.onField(bytes, valueStart, valueEnd);
+        values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
     }
 
     /** Has the memory near that {@link #set} of these hashes needs; see {@link KeyTable#prefetch}. */
@@ -198,7 +273,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** The values as they are now, for somebody to read while this one goes on. Applier's thread. */
     SnapshotValues snapshot() {
         endCatchingUp();
-        return new SortedImage(values.image());
+        return new SortedImage(values.image(), switchIndex);
     }
 
     /** Begins to load a snapshot: what was there is gone. Nobody reads before {@link #finishLoad}, as no lease covers it. */
@@ -216,6 +291,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** One {@link KeyValue} of the snapshot; there at {@link #finishLoad} at the latest. */
     public void load(byte[] keyValue) {
+        escapes.onField(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
+        escapes.onField(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
         loaded[loadedCount++] = keyValue;
         loadedBytes += keyValue.length;
         if (loadedCount == LOADED_TOGETHER || loadedBytes > LOADED_BYTES_MAX) {
@@ -234,6 +311,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
         loadedCount = 0;
         loadedBytes = 0;
+    }
+
+    /** The snapshot that is being loaded has the switch of formats there; 0 if it is from before. */
+    public void loadSwitch(long index) {
+        switchIndex = index;
     }
 
     /** The state is that of the snapshot at {@code index} now. */

@@ -26,7 +26,7 @@ final class KeyValueTest {
             @ForAll("anyText") String value) {
         String a = prefix + left;
         String b = prefix + right;
-        int order = KeyValue.compareKeys(KeyValue.of(a, value), KeyValue.of(b, "other"));
+        int order = KeyOrder.UTF_16.compare(KeyValue.of(a, value), KeyValue.of(b, "other"));
         assertThat(Integer.signum(order)).isEqualTo(Integer.signum(a.compareTo(b)));
     }
 
@@ -36,7 +36,7 @@ final class KeyValueTest {
         for (int other : new int[] {'a', 0x7ff, 0x800, 0xd7ff, 0xe000, 0xffff, 0x10000, 0xfffff, 0x10ffff}) {
             String a = "k" + Character.toString(codePoint);
             String b = "k" + Character.toString(other);
-            assertThat(Integer.signum(KeyValue.compareKeys(KeyValue.of(a, ""), KeyValue.of(b, ""))))
+            assertThat(Integer.signum(KeyOrder.UTF_16.compare(KeyValue.of(a, ""), KeyValue.of(b, ""))))
                     .as("U+%X and U+%X", codePoint, other)
                     .isEqualTo(Integer.signum(a.compareTo(b)));
         }

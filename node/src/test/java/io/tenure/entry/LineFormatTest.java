@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The text of an entry: any string goes there and back, and there is one text only. */
 final class LineFormatTest {
+    private static final String LATER_FORMS = " nor \"DEL <key> <term>\" nor \"EXPIRE <key> <deadline> <term>\""
+            + " nor \"TXN <changes> <term>\" nor \"FORMAT <number> <term>\"";
+
     private static final int[] TRICKY = {
         0, 1, 9, 10, 13, 31, ' ', '\\', 'e', 's', 'u', 0x7f, 0x80, 0x85, 0x9f, 0xa0, 0xa1, 0x1680, 0x1fff, 0x2000,
         0x200a, 0x200b, 0x2028, 0x2029, 0x202f, 0x205f, 0x3000, 0xd7ff, 0xe000, 0xfeff, 0xffff, 0x10000, 0x1f600,
@@ -204,15 +207,20 @@ final class LineFormatTest {
                 "SET a b 01.|column 9: the term starts with a zero",
                 "SET a b 9223372036854775808.|column 9: the term is too large",
                 "SET  b 1.|column 5: empty key: it is written \\e",
-                "SET a\\x b 1.|column 6: unknown escape",
+                "SET a\\y b 1.|column 6: unknown escape",
+                "SET a\\x b 1.|column 6: \\x needs two lower-case hex digits",
+                "SET \\xc3\\xb6 b 1.|column 5: well-formed UTF-8 is not written as \\x",
+                "SET a b UNTIL 0 1.|column 9: UNTIL 0 is not written",
+                "TXN DEL a 1.|column 1: a single change is written without TXN",
+                "FORMAT 3 1.|column 8: this program knows the switch to format 2 only",
                 "SET a\\ b 1.|column 6: a backslash with nothing after it",
                 "SET a\\e b 1.|column 6: \\e, the empty string, stands alone",
                 "SET \\u0061 b 1.|column 5: U+0061 is not written as \\u",
                 "SET \\u000A b 1.|column 5: \\u needs four lower-case hex digits",
                 "SET \\u000a b 1.|column 5: U+000A is not written as \\u",
                 "SET \\u00 b 1.|column 5: \\u needs four lower-case hex digits",
-                "set a b 1.|column 1: neither \"SET <key> <value> <term>\" nor \"NO-OP <term>\"",
-                "NO-OP.|column 1: neither \"SET <key> <value> <term>\" nor \"NO-OP <term>\"",
+                "set a b 1.|column 1: neither \"SET <key> <value> <term>\" nor \"NO-OP <term>\"" + LATER_FORMS,
+                "NO-OP.|column 1: neither \"SET <key> <value> <term>\" nor \"NO-OP <term>\"" + LATER_FORMS,
                 "NO-OP x.|column 7: the term is not a number"
             })
     void saysWhatIsWrongAndWhere(String line, String problem) {

@@ -2,7 +2,9 @@ package io.tenure.entry;
 
 import io.tenure.raft.Entry;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** A line of {@code logs.txt}: what parses is formatted again to the same bytes; any two strings make a line that parses. */
 public final class LogLineTarget {
@@ -12,6 +14,7 @@ public final class LogLineTarget {
     public static void run(byte[] input) {
         parse(input);
         write(input);
+        writeBytes(input);
     }
 
     private static void parse(byte[] input) {
@@ -27,12 +30,49 @@ public final class LogLineTarget {
             return;
         }
         Entry entry = parser.entry(5, 6);
-        Entry again = parser.kind() == Entry.Kind.NO_OP
-                ? LineEncoder.noOp(parser.term())
-                : LineEncoder.set(parser.key(), parser.value(), 5, 6, parser.term());
+        Entry again = encodeAgain(parser);
         require(Arrays.equals(input, again.bytes()), "formatted otherwise");
         require(entry.offset() == 3 && entry.length() == input.length, "not all of the line");
         require(entry.keyHash() == again.keyHash(), "another hash");
+    }
+
+    private static Entry encodeAgain(LineParser parser) {
+        if (parser.operation() == Operation.FORMAT) {
+            return LineEncoder.formatSwitch(parser.term());
+        }
+        if (parser.format() == Format.FIRST) {
+            return parser.hasChange()
+                    ? LineEncoder.set(parser.key(), parser.value(), 5, 6, parser.term())
+                    : LineEncoder.noOp(parser.term());
+        }
+        List<Change> changes = new ArrayList<>();
+        do {
+            changes.add(new Change(parser.change(), parser.keyValue()));
+        } while (parser.nextChange());
+        return encode(changes, parser.term());
+    }
+
+    private static Entry encode(List<Change> changes, long term) {
+        LineEncoder encoder = new LineEncoder();
+        encoder.append(changes, 5, 6, term);
+        return encoder.finish().get(0);
+    }
+
+    private static void writeBytes(byte[] input) {
+        byte[] keyValue = KeyValue.stamp(
+                KeyValue.copyOf(input, 0, input.length / 2, input.length - input.length / 2), 0, input.length % 3);
+        byte[] line = encode(List.of(new Change(Operation.SET, keyValue)), 7).bytes();
+        LineParser parser = new LineParser();
+        parser.parse(line, 0, line.length);
+        require(Arrays.equals(parser.keyValue(), keyValue), "bytes read otherwise");
+        require(
+                Arrays.equals(new String(line, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), line),
+                "no text");
+        require(
+                input.length == 0
+                        || LineFormat.escapedBytes(input, 0, input.length)
+                                == new LineEncoder().escape(input, 0, input.length).length,
+                "counted otherwise");
     }
 
     private static void write(byte[] input) {

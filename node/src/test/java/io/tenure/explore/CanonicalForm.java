@@ -8,13 +8,13 @@ import io.tenure.raft.lease.Release;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -94,6 +94,7 @@ final class CanonicalForm {
         any(runOut ? null : node.published);
         number(node.applied);
         number(node.value);
+        number(node.judgedValue);
         number(node.batches.size());
         for (NodeRun.Batch batch : node.batches) {
             any(batch.entries());
@@ -131,7 +132,7 @@ final class CanonicalForm {
             number(Entries.code(entry));
         } else if (value instanceof RaftLog log) {
             log(log);
-        } else if (value instanceof List<?> || value instanceof ArrayDeque<?>) {
+        } else if (value instanceof List<?> || value instanceof Queue<?>) {
             Collection<?> list = (Collection<?>) value;
             number(list.size());
             list.forEach(this::any);

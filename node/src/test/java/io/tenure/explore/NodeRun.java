@@ -77,6 +77,10 @@ final class NodeRun {
     int value;
     final ArrayDeque<Batch> batches = new ArrayDeque<>();
     int entriesSet;
+
+    /** What a condition has found that waits to be confirmed. */
+    int judgedValue;
+
     LeaseReadSteps read;
 
     // The god's notes: the longest lease ever published.
@@ -102,7 +106,7 @@ final class NodeRun {
         } else if (event instanceof Event.Propose propose) {
             turn(new Input.Propose(propose.number(), Entries.write(propose.number(), raft.currentTerm())));
         } else if (event instanceof Event.AskQuorum) {
-            turn(new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
+            turn(scope.conditions ? judge() : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
         } else if (event instanceof Event.DiskDone) {
             completeWrite();
         } else if (event instanceof Event.Pass) {
@@ -112,6 +116,15 @@ final class NodeRun {
         } else {
             step((Event.Step) event);
         }
+    }
+
+    private Input judge() {
+        long index = raft.role() == Role.LEADER ? raft.log().lastIndex() : 0;
+        while (index > 0 && raft.log().entry(index).kind() != Entry.Kind.WRITE) {
+            index--;
+        }
+        judgedValue = index == 0 ? 0 : (int) raft.log().entry(index).number();
+        return new Input.Confirm(QUORUM_READ_TICKET, index);
     }
 
     private void step(Event.Step step) {
@@ -285,7 +298,8 @@ final class NodeRun {
                         "VisibleBeforeAnswer", "node " + id + " answers for " + ready.index() + " at " + applied);
             }
             if (ready.ticket() == QUORUM_READ_TICKET) {
-                effects.quorumAnswers.add(value);
+                effects.quorumAnswers.add(scope.conditions ? judgedValue : value);
+                judgedValue = 0;
             } else {
                 effects.acknowledged.add(ready.index());
             }

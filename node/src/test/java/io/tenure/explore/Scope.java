@@ -36,6 +36,9 @@ final class Scope {
     boolean slowDisk;
     /** Reads by ReadIndex. */
     int quorumReads;
+
+    /** Whether those are conditions that do not hold: judged by the end of the log, and confirmed. */
+    boolean conditions;
     /** Lease reads step by step; turns of the raft agent and of the applier then come in steps as well. */
     int steppedReads;
     /** Neither reads nor writes without a lease. */
@@ -89,6 +92,7 @@ final class Scope {
             case "--skew" -> skew = value != 0;
             case "--pre-votes" -> preVotes = value != 0;
             case "--slow-disk" -> slowDisk = value != 0;
+            case "--conditions" -> conditions = value > 0;
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
@@ -109,7 +113,7 @@ final class Scope {
                 + " steps of time (" + leaseTicks + " in a lease), clocks "
                 + (skew ? "slow or fast by " + clockDriftMax : "right") + ", pre-votes "
                 + (preVotes ? "by message" : "all given") + ", disk " + (slowDisk ? "slow" : "at once") + ", "
-                + quorumReads + " reads by quorum, " + steppedReads + " reads in steps"
+                + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (strict ? ", strict lease" : "");
     }
 }

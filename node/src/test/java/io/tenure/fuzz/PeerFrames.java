@@ -4,6 +4,7 @@ import io.tenure.entry.LineEncoder;
 import io.tenure.net.PeerCodec;
 import io.tenure.peer.RepairMessage;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
@@ -98,7 +99,8 @@ public final class PeerFrames {
                 choices.below(64),
                 choices.flip(),
                 choices.below(64),
-                choices.flip());
+                choices.flip(),
+                DiskRoom.PLENTY);
     }
 
     private Message voteReply(long term) {

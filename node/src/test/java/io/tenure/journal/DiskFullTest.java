@@ -15,11 +15,13 @@ import io.tenure.disk.CrashDisk;
 import io.tenure.disk.CrashDisk.Unforced;
 import io.tenure.entry.IndexRecord;
 import io.tenure.entry.LineEncoder;
+import io.tenure.folder.FormatsFile;
 import io.tenure.folder.SnapshotFileTest;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.WrittenSnapshot;
+import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -64,8 +66,14 @@ final class DiskFullTest {
                 persisted::add,
                 done::add,
                 new LogAgent.SnapshotSeams(0, written, received -> {}),
-                new LogAgent.PeerSeams(List::of, noted -> {}, new PeerRepairs(() -> {}, () -> {}), answer -> {}),
-                new DiskWatch(disk, FOLDER, () -> nowNanos, RESERVE_BYTES, spaces::add));
+                new LogAgent.PeerSeams(
+                        List::of,
+                        noted -> {},
+                        new PeerRepairs(() -> {}, () -> {}),
+                        answer -> {},
+                        new MemberFormats(2, Map.of(), () -> {}),
+                        new FormatsFile(disk, FOLDER)),
+                new DiskWatch(disk, FOLDER, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add));
     }
 
     private static List<String> lines(Journal journal) {
@@ -192,7 +200,7 @@ final class DiskFullTest {
         disk.limitTo(70);
         persists.offer(append(2, 2, set(2, 0), set(3, 0)));
         agent.doWork();
-        assertThat(spaces.get(0)).isEqualTo(new DiskSpace(FOLDER, nowNanos, 0, RESERVE_BYTES));
+        assertThat(spaces.get(0)).isEqualTo(new DiskSpace(FOLDER, nowNanos, 0, RESERVE_BYTES, 0));
         assertThat(persisted).containsExactly(1L);
         assertThat(agent.wakeAtNanos() - nowNanos).isEqualTo(RETRY_NANOS);
 
@@ -226,7 +234,7 @@ final class DiskFullTest {
         agent.doWork();
         assertThat(spaces)
                 .as("at once")
-                .containsExactly(new DiskSpace(FOLDER, nowNanos, RESERVE_BYTES - 1, RESERVE_BYTES));
+                .containsExactly(new DiskSpace(FOLDER, nowNanos, RESERVE_BYTES - 1, RESERVE_BYTES, 0));
         persists.offer(append(1, 1, set(1, 0)));
         persists.offer(state(2, 4, 1));
         agent.doWork();

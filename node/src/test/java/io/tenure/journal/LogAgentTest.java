@@ -12,14 +12,17 @@ import io.tenure.disk.CrashDisk;
 import io.tenure.disk.CrashDisk.Unforced;
 import io.tenure.entry.IndexRecord;
 import io.tenure.folder.DamagedException;
+import io.tenure.folder.FormatsFile;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Inbox;
+import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,8 +54,14 @@ final class LogAgentTest {
                 persisted::add,
                 each -> fetched.add((Input.Fetched) each),
                 new LogAgent.SnapshotSeams(0, new Inbox<>(4, () -> {}), received -> {}),
-                new LogAgent.PeerSeams(List::of, noted -> {}, new PeerRepairs(() -> {}, () -> {}), answer -> {}),
-                new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, spaces::add));
+                new LogAgent.PeerSeams(
+                        List::of,
+                        noted -> {},
+                        new PeerRepairs(() -> {}, () -> {}),
+                        answer -> {},
+                        new MemberFormats(2, Map.of(), () -> {}),
+                        new FormatsFile(disk, FOLDER)),
+                new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }
 
     @Test

@@ -274,7 +274,7 @@ class ClientGatewayTest {
         return Stream.of(
                 Arguments.of(
                         ClientRequest.newBuilder().setId(1).build(),
-                        "a request needs an operation: set, get, open_session, transfer or status"),
+                        "a request needs an operation: set, get, transaction, get_many, open_session, transfer or status"),
                 Arguments.of(get(1, "k".repeat(4097)), "a key of 4097 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "k".repeat(5000), "v", 1), "a key of 5000 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "ü".repeat(2049), "v", 1), "a key of 4098 bytes; at most 4096 are allowed"),

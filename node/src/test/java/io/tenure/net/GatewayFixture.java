@@ -13,6 +13,7 @@ import io.tenure.handoff.StoreReader;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
@@ -22,12 +23,14 @@ import io.tenure.raft.lease.Lease;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
 /** Node 1 of three around a gateway: everything but the gateway is in the test's hands. */
@@ -160,7 +163,15 @@ final class GatewayFixture {
                     }
 
                     @Override
-                    public void onRead(long ticket, ReadMode mode, long leastIndex, String key) {
+                    public void onTransaction(long ticket, TransactionRequest transaction) {
+                        tickets.add(ticket);
+                    }
+
+                    @Override
+                    public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
+                        String key = keys.stream()
+                                .map(each -> new String(each, StandardCharsets.UTF_8))
+                                .collect(Collectors.joining(" "));
                         took(ticket);
                         taken.add("READ " + key + " " + mode + (leastIndex == 0 ? "" : " AT " + leastIndex));
                     }
@@ -196,7 +207,14 @@ final class GatewayFixture {
 
     /** Answers the oldest request taken, from this node leading in term 4, and has the gateway pass the answer on. */
     void reply(Outcome outcome, long index, long session, String value) {
-        replies.offer(new Reply(tickets.remove(), outcome, 4, 1, index, session, value));
+        replies.offer(new Reply(
+                tickets.remove(),
+                outcome,
+                4,
+                1,
+                index,
+                session,
+                Collections.singletonList(value == null ? null : KeyValue.of("", value))));
         gateway.doWork();
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.tenure.entry.Format;
 import io.tenure.fuzz.Choices;
 import io.tenure.protocol.ConnectHandshake;
 import io.tenure.protocol.FrameDecoder;
@@ -19,7 +20,7 @@ public final class HandshakeReplyTarget {
         int cut = choices.below(256);
         byte[] said = choices.rest();
         Doorkeeper doorkeeper = new Doorkeeper(SELF);
-        KnownPeers known = new KnownPeers(List.of(), peers -> {});
+        KnownPeers known = new KnownPeers(List.of(), peers -> {}, Format.LATEST);
         Membership membership =
                 new Membership(SELF, PeerPortTarget.PEERS, known, List.copyOf(PeerPortTarget.PEERS.keySet()), "a test");
         try (WatchedChannel channel = new WatchedChannel(opened -> {

@@ -2,6 +2,7 @@ package io.tenure.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.entry.Format;
 import io.tenure.peer.KnownPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ class KnownPeersTest {
 
     private final List<List<KnownPeer>> noted = new ArrayList<>();
     private final List<Integer> shutOut = new ArrayList<>();
-    private final KnownPeers known = new KnownPeers(List.of(), noted::add);
+    private final KnownPeers known = new KnownPeers(List.of(), noted::add, Format.LATEST);
 
     @Test
     void everyNewStartIsNoted() {
@@ -26,7 +27,7 @@ class KnownPeersTest {
     @Test
     void anotherFolderIsLetInOnlyIfItKnowsWhatItHasForgotten() {
         admit(7, 5, 11);
-        KnownPeers restarted = new KnownPeers(noted.get(0), noted::add);
+        KnownPeers restarted = new KnownPeers(noted.get(0), noted::add, Format.LATEST);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), false))
                 .startsWith("node 2 came with another data folder than before (incarnation 8, before 7)")
                 .contains(WAY_OUT);
@@ -98,7 +99,8 @@ class KnownPeersTest {
         admit(7, 5, 11);
         known.shutOut(2);
         assertThat(shutOut).containsExactly(2);
-        assertThat(new KnownPeers(noted.get(noted.size() - 1), noted::add).admit(new KnownPeer(2, 7, 6, 12), false))
+        assertThat(new KnownPeers(noted.get(noted.size() - 1), noted::add, Format.LATEST)
+                        .admit(new KnownPeer(2, 7, 6, 12), false))
                 .contains("has lost what it had acknowledged", WAY_OUT);
         known.admit(new KnownPeer(2, 8, 1, 13), true);
         known.shutOut(2);

@@ -10,6 +10,7 @@ import io.tenure.peer.Ping;
 import io.tenure.peer.Pong;
 import io.tenure.peer.RepairMessage;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
@@ -94,7 +95,8 @@ class PeerCodecTest {
         List<PeerMessage> messages = List.of(
                 new Message.AppendEntryReply(4, 11, true, true, 5, 9, EntryId.NONE, false),
                 new Message.AppendEntryReply(4, 0, false, true, 9, 9, EntryId.NONE, true, 1L << 61, true),
-                new Message.AppendEntryReply(4, 0, false, true, 9, 9, EntryId.NONE, false, 5, false, 1L << 40, true),
+                new Message.AppendEntryReply(
+                        4, 0, false, true, 9, 9, EntryId.NONE, false, 5, false, 1L << 40, true, DiskRoom.SCARCE),
                 new Message.ReadIndex(4, 1L << 61),
                 new Message.ReadIndexReply(4, 1L << 61, 9),
                 Message.ReadIndexReply.refusal(4, 7),

@@ -312,6 +312,7 @@ class PeerLinksTest {
     private static HelloReply.Builder welcomeOfTwo() {
         return HelloReply.newBuilder()
                 .setAccepted(true)
+                .setFormatRead(2)
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setClusterId("test")
                 .setNodeId(2)
@@ -343,5 +344,10 @@ class PeerLinksTest {
 
     private static Message heartbeat(long seq) {
         return new Message.AppendEntry(4, PREV, List.of(), 8, 350, 0, seq);
+    }
+
+    @Test
+    void anOlderProgramGetsNothingThatItCannotRead() throws Exception {
+        assertThat(OldPeer.run()).isNull();
     }
 }

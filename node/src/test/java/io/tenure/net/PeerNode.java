@@ -3,6 +3,7 @@ package io.tenure.net;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.entry.Format;
 import io.tenure.peer.PeerInbox;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
@@ -51,8 +52,8 @@ final class PeerNode implements LinkListener, AutoCloseable {
         group = transport.newGroup(1, new DefaultThreadFactory("node" + self.nodeId(), true));
         loop = group.next();
         network = new Network(loop, transport, System::nanoTime, Runnable::run);
-        Membership membership =
-                new Membership(self, peers, new KnownPeers(List.of(), changed -> {}), List.of(0, 1, 2), "a test");
+        Membership membership = new Membership(
+                self, peers, new KnownPeers(List.of(), changed -> {}, Format.LATEST), List.of(0, 1, 2), "a test");
         links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this);
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);

@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.tenure.entry.Format;
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.CoreUnderFuzz;
 import io.tenure.fuzz.FramedBytes;
@@ -41,7 +42,11 @@ public final class PeerPortTarget {
         PeerServer server = new PeerServer(
                 network,
                 new Membership(
-                        SELF, PEERS, new KnownPeers(List.of(), peers -> {}), List.copyOf(PEERS.keySet()), "a test"),
+                        SELF,
+                        PEERS,
+                        new KnownPeers(List.of(), peers -> {}, Format.LATEST),
+                        List.copyOf(PEERS.keySet()),
+                        "a test"),
                 inbox,
                 peer -> {});
         List<PeerMessage> expected = new ArrayList<>();

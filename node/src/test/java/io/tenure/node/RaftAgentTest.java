@@ -15,6 +15,7 @@ import io.tenure.net.Write;
 import io.tenure.node.dump.NodeListener;
 import io.tenure.node.placement.LeaderPlacement;
 import io.tenure.node.settings.Settings;
+import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.peer.PeerSender;
@@ -35,6 +36,7 @@ import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -102,7 +104,7 @@ final class RaftAgentTest {
         lead();
         clients.offerOpenSession(77);
         agent.doWork();
-        ApplyBatch nothing = new ApplyBatch(0, 0, false, 1, null, List.of(), null, List.of(), List.of());
+        ApplyBatch nothing = new ApplyBatch(0, 0, false, 1, null, List.of(), null, List.of(), List.of(), List.of());
         while (applier.hasRoom()) {
             applier.offer(nothing);
         }
@@ -213,7 +215,10 @@ final class RaftAgentTest {
                 new AtomicReference<>(DiskSpace.UNKNOWN));
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
-        return new RaftAgent(raft, new SessionTable(16, 16), snapshots, placement, clock::get, rings, new Silent());
+        TransactionRules rules =
+                new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
+        return new RaftAgent(
+                raft, new SessionTable(16, 16), snapshots, placement, rules, clock::get, rings, new Silent());
     }
 
     /** Takes every message, and brings none anywhere. */

@@ -11,7 +11,7 @@ import io.tenure.raft.Entry;
 
 /** A copy of a client's write that was on its way for long, and the connection that it comes by. */
 final class LateCopy implements ClientConnection {
-    private boolean isAnswered;
+    private ClientReply answer;
 
     /** Has the node take the request that once made {@code entry}. */
     void deliver(SimProcess node, Entry entry, long birthIndex) {
@@ -26,6 +26,11 @@ final class LateCopy implements ClientConnection {
                         .setKey(ByteString.copyFromUtf8(parser.key()))
                         .setValue(ByteString.copyFromUtf8(parser.value())))
                 .build();
+        deliver(node, request);
+    }
+
+    /** Has the node take this one. */
+    void deliver(SimProcess node, ClientRequest request) {
         node.gatewayThread().submit(() -> {
             ClientGateway.Client client = node.gateway().connect(this);
             node.gateway().onRequest(client, request);
@@ -34,12 +39,16 @@ final class LateCopy implements ClientConnection {
     }
 
     boolean isAnswered() {
-        return isAnswered;
+        return answer != null;
+    }
+
+    ClientReply answer() {
+        return answer;
     }
 
     @Override
     public void send(ClientReply reply) {
-        isAnswered = true;
+        answer = reply;
     }
 
     @Override

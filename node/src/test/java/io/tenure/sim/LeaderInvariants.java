@@ -106,7 +106,7 @@ final class LeaderInvariants {
             for (long index = commitIndex[node.id] + 1; index <= last; index++) {
                 Entry entry = node.log.entry(index);
                 if (entry != null && entry.kind() == Entry.Kind.WRITE) {
-                    limbo.get(node.id).add(entry.keyHash());
+                    KeyModel.keysOf(entry).forEach(key -> limbo.get(node.id).add(KeyHash.of(key.toByteArray())));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.tenure.sim;
 
+import io.tenure.entry.SessionTag;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Role;
@@ -109,7 +110,7 @@ final class RaftInvariants {
         static boolean isSame(Entry a, Entry b) {
             return a == null
                     || b == null
-                    || (a.kind() == b.kind()
+                    || (a.keyHash() == b.keyHash()
                             && Arrays.equals(
                                     a.bytes(),
                                     a.offset(),
@@ -275,7 +276,7 @@ final class RaftInvariants {
             for (long index = firstChanged; index <= node.log.lastIndex(); index++) {
                 Entry entry = node.log.entry(index);
                 boolean tagged = entry != null && entry.session() != Entry.NO_SESSION;
-                Request request = tagged ? new Request(entry.session(), entry.number()) : null;
+                Request request = tagged ? new Request(SessionTag.session(entry.session()), entry.number()) : null;
                 requests.add(request);
                 Long other = tagged ? indexes.get(node.id).put(request, index) : null;
                 require(other == null, "{} holds {} twice, at {} and {}", node, request, other, index);

@@ -21,6 +21,7 @@ record Report(
         int nodes,
         long writes,
         long reads,
+        long transactions,
         long leaseReads,
         long earlyLeaseReads,
         int leaderships,

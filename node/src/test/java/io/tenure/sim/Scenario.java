@@ -87,6 +87,12 @@ final class Scenario {
     /** Messages that a leader remembers: with few, answers come to places that are taken again. */
     int sentMax = Parameters.SENT_MAX;
 
+    /** When clients begin with transactions, and so bring on the switch of formats; in some worlds never. */
+    final long transactionsFromNanos;
+
+    /** The node that allows no switch in its first life; -1 if all do. */
+    private int lateUpgrade;
+
     private String limits;
     private String snapshots;
     /** By node: what it is like in one life after the other, in turns; null if all are alike and stay so. */
@@ -133,6 +139,8 @@ final class Scenario {
         memoryBytes = new long[this.nodes];
         drawMemory(new SplittableRandom(seed ^ 0x4d45_4d4f));
         priorities = new int[this.nodes];
+        transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
+        lateUpgrade = apart.nextInt(4) == 0 ? apart.nextInt(this.nodes) : -1;
         limits = Habits.drawLimits(random, clients);
         snapshots = drawSnapshots(random);
         scrubMillis = 50 + random.nextInt(400);
@@ -221,6 +229,7 @@ final class Scenario {
         calm.remoteNanos = 0;
         calm.limits = limits;
         calm.lateMillis = 0;
+        calm.lateUpgrade = -1;
         calm.chokeNanosMean = 0;
         calm.sentMax = Parameters.SENT_MAX;
         calm.habits = null;
@@ -270,6 +279,12 @@ final class Scenario {
         Habits[] lives = {first, habits(0, 0)};
         habits = new Habits[nodes][];
         Arrays.fill(habits, lives);
+        return this;
+    }
+
+    /** Has snapshots written often. */
+    Scenario withSnapshots() {
+        snapshots = "everyLogBytes: 1KiB";
         return this;
     }
 
@@ -382,6 +397,7 @@ final class Scenario {
         text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: " + own.electionMillisMax()
                 + "}");
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
+        text.append("\nformatMax: ").append(node == lateUpgrade && lives == 0 ? 1 : 2);
         text.append("\nstrictLease: ").append(own.strictLease());
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");

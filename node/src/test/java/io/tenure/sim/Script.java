@@ -272,6 +272,29 @@ enum Script {
             () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 2048").memory(2, MemoryScripts.ROOM_BYTES),
             MemoryScripts::outgrown),
 
+    /** The first copy of a request for a lock comes last. */
+    LATE_LOCK(() -> Scenario.calm(3, 100, Scenario.SMALL).withSnapshots(), TransactionScripts::lateLock),
+
+    /** A condition is judged by a leader that is none any more. */
+    CONFLICT_AT_AN_OLD_LEADER(
+            () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),
+
+    /** A switch of formats that is never committed. */
+    SWITCH_IS_CUT(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::switchIsCut),
+
+    /** A switch while a member is down. */
+    SWITCH_WITHOUT_A_MEMBER(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::switchWithoutAMember),
+
+    /** Deletions when memory is used up. */
+    DELETIONS_FREE_MEMORY(
+            () -> Scenario.calm(3, 100, Scenario.SMALL).memory(2, MemoryScripts.ROOM_BYTES),
+            TransactionScripts::fullMemory),
+
+    /** Deletions when all disks are. */
+    DELETIONS_FREE_DISKS(
+            () -> Scenario.calm(3, 100, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
+            TransactionScripts::fullDisks),
+
     /** A repair for which the disk has no room. */
     REPAIR_ON_A_FULL_DISK(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::fullDisk),
 

@@ -55,6 +55,7 @@ final class SimClient {
     private final int id;
     private final RandomGenerator random;
     private final RequestLogic logic;
+    private final SimTransactions transactions;
     private final Map<Integer, SimLink> links = new TreeMap<>();
     private final Map<Long, Open> open = new TreeMap<>();
     private final List<Open> askedLater = new ArrayList<>();
@@ -77,6 +78,11 @@ final class SimClient {
             addresses.add("node" + node.id + ":7200");
         }
         logic = new RequestLogic(world.scenario().attemptNanos, addresses, random);
+        transactions = new SimTransactions(world, this);
+    }
+
+    SimTransactions transactions() {
+        return transactions;
     }
 
     int id() {
@@ -110,6 +116,7 @@ final class SimClient {
     /** Asks for nothing more, but for what is unanswered and one last look at every key. */
     void finish() {
         finished = true;
+        transactions.finish();
         finishedAt = now();
         for (int key = 0; key < world.scenario().keys; key++) {
             submitRead(key(key), ReadMode.LEASE);
@@ -130,7 +137,7 @@ final class SimClient {
 
     /** Whether nothing is unanswered. */
     boolean isIdle() {
-        return open.isEmpty() && askedLater.isEmpty();
+        return open.isEmpty() && askedLater.isEmpty() && transactions.isIdle();
     }
 
     /** Adds what this client was told to the history; what is still open stays unknown. */
@@ -291,6 +298,9 @@ final class SimClient {
     private void complete(long number, Result result) {
         Open done = open.remove(number);
         world.story().mix(now(), number, id);
+        if (transactions.complete(number, result)) {
+            return;
+        }
         world.story().tellIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));
         String client = "c" + id;
         if (result instanceof Result.Written) {

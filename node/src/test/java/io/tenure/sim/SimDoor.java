@@ -53,6 +53,8 @@ final class SimDoor {
         }
         admitted.put(from, objection == null);
         if (objection == null) {
+            known.formats().onHandshake(from.node.id, from.known.formats().own());
+            from.known.formats().onHandshake(node.id, known.formats().own());
             world.forgetting().onAdmitted(this, from);
         } else {
             world.forgetting().onRefused(this, from, objection);

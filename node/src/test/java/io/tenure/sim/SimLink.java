@@ -171,7 +171,7 @@ final class SimLink implements ClientConnection {
             } else {
                 ClientRequest request = (ClientRequest) message;
                 String key = request.hasGet() ? request.getGet().getKey().toStringUtf8() : null;
-                ask(request.getId(), new Asked(request.hasSet(), key));
+                ask(request.getId(), new Asked(request.hasSet() || request.hasTransaction(), key));
                 process.gateway().onRequest(handle, request);
             }
             inRequest = NO_REQUEST;

@@ -146,6 +146,7 @@ public final class Simulate {
         private final long begin = System.nanoTime();
         private long runs;
         private long writes;
+        private long transactions;
         private long reads;
         private long leaseReads;
         private long writesMin = Long.MAX_VALUE;
@@ -169,6 +170,7 @@ public final class Simulate {
         synchronized void add(Report report) {
             runs++;
             writes += report.writes();
+            transactions += report.transactions();
             reads += report.reads();
             leaseReads += report.leaseReads();
             writesMin = Math.min(writesMin, report.writes());
@@ -193,13 +195,14 @@ public final class Simulate {
         @Override
         public synchronized String toString() {
             return String.format(
-                    "%d seeds: %d writes acknowledged, %d reads answered (%d by lease, %d of"
+                    "%d seeds: %d writes acknowledged, %d transactions judged, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost,"
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
                     writes,
+                    transactions,
                     reads,
                     leaseReads,
                     earlyLeaseReads,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.ResourceLeakDetector;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
     private static final int SEEDS = 100;
     private static final int FIRST_SEEDS = 10;
+    private static final LongAdder TRANSACTIONS = new LongAdder();
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
     private static final long[] REGRESSIONS = {
@@ -51,6 +53,9 @@ class SimulationTest {
         assertThat(early.getAverage())
                 .as("reads by lease before a leader's first commit")
                 .isGreaterThan(1.0 / 3);
+        assertThat(TRANSACTIONS.sumThenReset() / early.getCount())
+                .as("transactions a seed")
+                .isGreaterThan(50);
     }
 
     private static long earlyLeaseReads(long seed) {
@@ -62,6 +67,7 @@ class SimulationTest {
         }
         assertThat(result.report().writes()).as("seed %d", seed).isGreaterThan(20);
         assertThat(result.report().leaseReads()).as("seed %d", seed).isGreaterThan(20);
+        TRANSACTIONS.add(result.report().transactions());
         return result.report().earlyLeaseReads();
     }
 

@@ -1,6 +1,8 @@
 package io.tenure.sim;
 
-import java.util.Map;
+import com.google.protobuf.ByteString;
+import io.tenure.entry.KeyValue;
+import io.tenure.protocol.proto.KeyVersion;
 
 /**
  * The keys and values of a node are what the committed log up to its applied index makes of nothing (paper, 7: a snapshot is
@@ -26,17 +28,24 @@ final class StoreIsReplay extends Invariant {
         }
         require(index <= committed.lastIndex(), "{} has applied {}, which nobody has committed", node, index);
         int keys = 0;
-        for (Map.Entry<String, String> each : committed.stateAt(index).entrySet()) {
-            String value = node.store.get(each.getKey());
+        for (ByteString key : committed.model().keys()) {
+            byte[] found = node.store.find(key.toByteArray());
+            KeyVersion held = found == null
+                    ? KeyModel.ABSENT
+                    : KeyModel.version(
+                            ByteString.copyFrom(found).substring(KeyValue.valueStart(found)),
+                            KeyValue.revision(found),
+                            KeyValue.deadlineMillis(found));
+            KeyVersion expected = committed.model().at(key, index);
             require(
-                    each.getValue().equals(value),
+                    held.equals(expected),
                     "{} holds {} for key {} as of entry {}, which was {} then",
                     node,
-                    value,
-                    each.getKey(),
+                    held,
+                    key,
                     index,
-                    each.getValue());
-            keys++;
+                    expected);
+            keys += found == null ? 0 : 1;
         }
         require(
                 keys == node.store.size(),

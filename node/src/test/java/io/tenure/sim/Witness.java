@@ -15,6 +15,7 @@ final class Witness {
     private final ClientInvariants.AgeIsTrue ages;
     private final ClientInvariants.SessionsGoForward sessions = new ClientInvariants.SessionsGoForward();
     private final StoreIsReplay state;
+    private final AnswersFitTheLog answers = new AnswersFitTheLog(committed);
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
     private final DurableState durable;
@@ -73,6 +74,8 @@ final class Witness {
         invariants.add(new RaftInvariants.LeaderCompleteness(count, committed));
         invariants.add(reads);
         invariants.add(state);
+        invariants.add(answers);
+        invariants.add(new SwitchIsSafe(nodes));
     }
 
     Committed committed() {
@@ -86,6 +89,16 @@ final class Witness {
 
     ClientInvariants.ReadsAreFresh reads() {
         return reads;
+    }
+
+    AnswersFitTheLog answers() {
+        return answers;
+    }
+
+    /** The run is over. */
+    void ended() {
+        nodes.forEach(state::check);
+        invariants.forEach(Invariant::atEnd);
     }
 
     ClientInvariants.AgeIsTrue ages() {

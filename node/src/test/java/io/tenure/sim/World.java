@@ -79,6 +79,9 @@ final class World {
             timeline.in(scenario.lateNanos(id) + random.nextLong(20 * MILLI), () -> start(starting));
         }
         clients.forEach(client -> timeline.in(random.nextLong(50 * MILLI), client::begin));
+        if (scenario.transactionsFromNanos < troubleNanos) {
+            clients.forEach(client -> timeline.in(scenario.transactionsFromNanos, client.transactions()::begin));
+        }
         Nemesis nemesis = new Nemesis(this, random.split());
         Moves moves = new Moves(this, new SplittableRandom(scenario.seed ^ 0x4d4f_5645));
         Chokes chokes = new Chokes(this, new SplittableRandom(scenario.seed ^ 0x4348_4f4b));
@@ -131,6 +134,7 @@ final class World {
         if (!verdict.isGood()) {
             throw new Violation("Linearizability", verdict.toString());
         }
+        witness.ended();
         return report(ledNanos, Math.max(0, progressAt - healed));
     }
 
@@ -144,6 +148,7 @@ final class World {
                 scenario.nodes,
                 history.count(Operation.Kind.WRITE, Operation.Outcome.OK),
                 history.count(Operation.Kind.READ, Operation.Outcome.OK),
+                witness.answers().judged(),
                 witness.leaseReads(),
                 witness.earlyLeaseReads(),
                 witness.leaderships(),

@@ -44,7 +44,8 @@ final class ApplierTest {
 
     private static ApplyBatch batch(long index) {
         SnapshotOrder order = new SnapshotOrder(new SnapshotHeader(new EntryId(index, 1), 0, 0, 0), List.of());
-        return new ApplyBatch(1, 0, true, index, null, List.of(LineEncoder.noOp(1)), order, List.of(), List.of());
+        return new ApplyBatch(
+                1, 0, true, index, null, List.of(LineEncoder.noOp(1)), order, List.of(), List.of(), List.of());
     }
 
     @Test

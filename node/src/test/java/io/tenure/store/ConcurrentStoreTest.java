@@ -9,4 +9,9 @@ final class ConcurrentStoreTest {
     void whoSeesTheIndexSeesItsValuesAndSnapshotsAreOfOneIndex() throws InterruptedException {
         assertThat(new StoreStress().run()).isNull();
     }
+
+    @Test
+    void halfATransactionIsNeverSeen() {
+        assertThat(new TransactionStress().run()).isNull();
+    }
 }

@@ -13,6 +13,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
 
 /** The table against a map, with images of it that are taken, read and dropped at any time. */
 final class KeyTableTest {
@@ -116,5 +117,19 @@ final class KeyTableTest {
         }
         past.image().close();
         past.image().close();
+    }
+
+    @Test
+    void deletedKeysGiveBackRecordsAndSlots() {
+        KeyTable table = new KeyTable();
+        for (int i = 0; i < 50_000; i++) {
+            table.set(KeyHash.of("k" + i), KeyValue.of("k" + i, "v"));
+        }
+        long full = table.heldBytes();
+        for (int i = 0; i < 50_000; i++) {
+            table.delete(KeyHash.of("k" + i), ("k" + i).getBytes(StandardCharsets.UTF_8));
+        }
+        assertThat(table.dataBytes()).isZero();
+        assertThat(table.heldBytes()).isLessThan(full / 20);
     }
 }

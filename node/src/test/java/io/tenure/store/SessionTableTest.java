@@ -353,4 +353,25 @@ class SessionTableTest {
         }
         assertThat(indexes).containsExactly(2L, 1L);
     }
+
+    @Test
+    void aNoOpWithoutATagHasLostItUnlessItOpensItsTerm() {
+        SessionTable table = new SessionTable(4, 16);
+        table.onAppend(1, LineEncoder.noOp(0));
+        table.onAppend(2, LineEncoder.formatSwitch(0));
+        table.onCommit(2);
+        table.onAppend(3, LineEncoder.noOp(1));
+        assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.NEW);
+        table.onCommit(3);
+        table.onAppend(4, LineEncoder.noOp(1));
+        assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.SESSION_EXPIRED);
+    }
+
+    /** A snapshot of the first format has no place for it. */
+    @Test
+    void beforeTheSwitchNoSessionGetsAReceipt() {
+        SessionTable table = new SessionTable(4, 16);
+        table.onAppend(1, LineEncoder.set("k", "5", -7, 1, 0));
+        assertThat(table.recordsUpTo(1).get(0).receipts()).isEmpty();
+    }
 }

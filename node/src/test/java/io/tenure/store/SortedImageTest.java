@@ -38,7 +38,7 @@ final class SortedImageTest {
         for (int i = 0; i < keys; i++) {
             set("key-" + i);
         }
-        SortedImage image = new SortedImage(table.image());
+        SortedImage image = new SortedImage(table.image(), 0);
         set("later");
         expected.remove("later");
         assertThat(read(image)).isEqualTo(List.copyOf(expected));
@@ -52,7 +52,7 @@ final class SortedImageTest {
             set(new String(Character.toChars(Character.MIN_SUPPLEMENTARY_CODE_POINT + i)) + i % 7);
             set(Character.toString((char) (Character.MAX_SURROGATE + 1 + i % 8_000)) + i);
         }
-        assertThat(read(new SortedImage(table.image()))).isEqualTo(List.copyOf(expected));
+        assertThat(read(new SortedImage(table.image(), 0))).isEqualTo(List.copyOf(expected));
     }
 
     /** Whoever asks for the steps gets them one at a time, and what was set before the first of them only. */
@@ -61,7 +61,7 @@ final class SortedImageTest {
         for (int i = 0; i < 100_000; i++) {
             set("key-" + i);
         }
-        SortedImage image = new SortedImage(table.image());
+        SortedImage image = new SortedImage(table.image(), 0);
         int steps = 1;
         while (image.prepare()) {
             table.set(KeyHash.of("key-" + steps), KeyValue.of("key-" + steps, "changed"));

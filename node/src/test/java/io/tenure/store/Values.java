@@ -8,6 +8,6 @@ final class Values {
 
     static void set(StateMachine store, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        store.set(KeyValue.keyHash(keyValue), keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length);
+        store.set(KeyValue.keyHash(keyValue), keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0);
     }
 }

@@ -11,6 +11,16 @@ public final class Limits {
     /** The most that the settings may allow for a value, so that its log line fits a peer's frame (escapes: six-fold). */
     public static final int VALUE_BYTES_MAX_HIGHEST = 8 << 20;
 
+    /** Steps of a transaction, its conditions, and keys of one read. */
+    public static final int KEYS_A_REQUEST_MAX = 1000;
+
+    /** All values of one answer together. */
+    public static final int ANSWER_BYTES_MAX = VALUE_BYTES_MAX_HIGHEST;
+
+    /** What a client is told beyond that. */
+    public static final String ANSWER_TOO_LARGE =
+            "the values of the answer come to more than " + ANSWER_BYTES_MAX + " bytes; ask for fewer keys at once";
+
     /** First frame on a connection, either way: who has not said who it is gets no more room than this. */
     public static final int HANDSHAKE_FRAME_BYTES_MAX = 4096;
 
@@ -49,5 +59,10 @@ public final class Limits {
     /** Largest frame between a client and a node whose values hold at most {@code valueBytesMax}. */
     public static int clientFrameBytesMax(int valueBytesMax) {
         return KEY_BYTES_MAX + valueBytesMax + CLIENT_FRAME_REST_BYTES_MAX;
+    }
+
+    /** That a key or value is too long, in a sentence; null if it is not. */
+    public static String tooLong(String what, int bytes, int bytesMax) {
+        return bytes > bytesMax ? "a " + what + " of " + bytes + " bytes; at most " + bytesMax + " are allowed" : null;
     }
 }

@@ -79,7 +79,8 @@ public class ApplyBenchmark extends Forked {
     }
 
     private int apply(List<Entry> entries) {
-        batches.offer(new ApplyBatch(Writes.TERM, 0, true, nextIndex, null, entries, null, tickets, List.of()));
+        batches.offer(
+                new ApplyBatch(Writes.TERM, 0, true, nextIndex, null, entries, null, tickets, List.of(), List.of()));
         nextIndex += batch;
         applier.doWork();
         answers = 0;

@@ -1,6 +1,7 @@
 package io.tenure.bench.jmh;
 
 import io.tenure.bench.process.Await;
+import io.tenure.entry.Format;
 import io.tenure.handoff.Bell;
 import io.tenure.handoff.Stage;
 import io.tenure.net.KnownPeers;
@@ -129,7 +130,7 @@ public class ReplicateBenchmark extends Forked {
             membership = new Membership(
                     self,
                     addresses,
-                    new KnownPeers(List.of(), known -> {}),
+                    new KnownPeers(List.of(), known -> {}, Format.LATEST),
                     List.copyOf(addresses.keySet()),
                     "a benchmark");
             server = new PeerServer(network, membership, inbox, peer -> {});

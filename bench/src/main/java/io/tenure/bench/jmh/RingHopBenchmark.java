@@ -12,8 +12,10 @@ import io.tenure.net.Write;
 import io.tenure.node.StageThread;
 import io.tenure.node.settings.Settings;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Outcome;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -145,7 +147,12 @@ public class RingHopBenchmark extends Forked {
         }
 
         @Override
-        public void onRead(long ticket, ReadMode mode, long leastIndex, String key) {
+        public void onTransaction(long ticket, TransactionRequest transaction) {
+            throw new IllegalStateException("no transaction was sent");
+        }
+
+        @Override
+        public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
             throw new IllegalStateException("nobody reads");
         }
 

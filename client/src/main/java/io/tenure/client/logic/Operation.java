@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +41,15 @@ final class Operation {
 
     /** Of a write: whether the user asks for it again, under the name that it had when its outcome was unknown. */
     boolean isAsked;
+
+    /** Of a transaction: conditions and steps, without a name. */
+    TransactionRequest transaction;
+
+    /** Of a read of many. */
+    List<ByteString> keys;
+
+    /** Of a read of one key: whether it takes what is no UTF-8. */
+    boolean anyBytes;
 
     /** Of a transfer: node that is to lead, or {@link #ANY}. */
     int target = ANY;
@@ -114,9 +124,13 @@ final class Operation {
         return isWrite && !isAsked && uncertain == 0;
     }
 
+    boolean isRead() {
+        return kind == OperationCase.GET || kind == OperationCase.GET_MANY;
+    }
+
     /** Whether any node may answer. */
     boolean isLocal() {
-        return kind == OperationCase.GET && mode != ReadMode.LEASE && mode != ReadMode.QUORUM;
+        return isRead() && mode != ReadMode.LEASE && mode != ReadMode.QUORUM;
     }
 
     void tried(Node node) {

@@ -2,9 +2,12 @@ package io.tenure.client.logic;
 
 import io.tenure.client.logic.Result.Failed;
 import io.tenure.client.logic.Result.Failure;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.SetRequest;
@@ -14,6 +17,9 @@ import java.util.List;
 
 /** The words on the wire and for the caller: requests from operations, results from answers. */
 final class Outcomes {
+    /** What a request has beside keys, values, conditions and steps. */
+    private static final int NAME_BYTES_MAX = 64;
+
     private Outcomes() {}
 
     static ClientRequest request(Operation operation, long requestId) {
@@ -27,11 +33,23 @@ final class Outcomes {
                         .setNumber(name.number())
                         .setKey(operation.key)
                         .setValue(operation.value));
+            case TRANSACTION ->
+                request.setTransaction(operation.transaction.toBuilder()
+                        .setSession(name.session())
+                        .setBirthIndex(name.birthIndex())
+                        .setNumber(name.number())
+                        .setResent(operation.uncertain > 1));
+            case GET_MANY ->
+                request.setGetMany(GetManyRequest.newBuilder()
+                        .addAllKeys(operation.keys)
+                        .setMode(operation.mode)
+                        .setLeastIndex(operation.leastIndex));
             case GET ->
                 request.setGet(GetRequest.newBuilder()
                         .setKey(operation.key)
                         .setMode(operation.mode)
                         .setLeastIndex(operation.leastIndex)
+                        .setAnyBytes(operation.anyBytes)
                         .setStalenessMillisMax(operation.stalenessMillisMax));
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
@@ -50,17 +68,19 @@ final class Outcomes {
     }
 
     static Result success(Operation operation, ClientReply reply) {
-        if (operation.isWrite) {
-            return new Result.Written(reply.getNodeId(), reply.getTerm(), reply.getIndex());
-        }
         return switch (operation.kind) {
+            case SET -> new Result.Written(reply.getNodeId(), reply.getTerm(), reply.getIndex());
+            case TRANSACTION ->
+                new Result.Judged(reply.getNodeId(), reply.getTerm(), reply.getIndex(), reply.getTransaction());
+            case GET_MANY -> new Result.FoundMany(reply.getNodeId(), reply.getIndex(), reply.getVersionsList());
             case GET ->
                 new Result.Found(
                         reply.getNodeId(),
                         reply.getTerm(),
                         reply.getIndex(),
                         reply.getFound() ? reply.getValue() : null,
-                        reply.getAgeMillis());
+                        reply.getAgeMillis(),
+                        reply.getRevision());
             case STATUS -> new Result.Status(reply.getStatus());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("nobody is told of " + operation.kind);
@@ -118,6 +138,9 @@ final class Outcomes {
 
     /** What is too long, or null. A limit of 0 is not known. */
     static String tooLong(Operation operation, int keyBytesMax, int valueBytesMax) {
+        if (operation.transaction != null || operation.keys != null) {
+            return valueBytesMax > 0 ? tooLarge(operation, valueBytesMax) : null;
+        }
         if (keyBytesMax > 0 && operation.key.size() > keyBytesMax) {
             return "key of " + operation.key.size() + " bytes: the limit is " + keyBytesMax;
         }
@@ -125,6 +148,28 @@ final class Outcomes {
             return "value of " + operation.value.size() + " bytes: the limit is " + valueBytesMax;
         }
         return null;
+    }
+
+    /** A node closes the connection on which a frame is too large. */
+    private static String tooLarge(Operation operation, int valueBytesMax) {
+        String wrong = operation.transaction == null
+                ? null
+                : Transactions.wrongWith(operation.transaction, Limits.KEY_BYTES_MAX, valueBytesMax);
+        int bytes = operation.transaction == null
+                ? GetManyRequest.newBuilder().addAllKeys(operation.keys).build().getSerializedSize()
+                : operation.transaction.getSerializedSize();
+        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX;
+        return wrong == null && bytes > bytesMax
+                ? "request of " + bytes + " bytes in all: the limit is " + bytesMax
+                : wrong;
+    }
+
+    /** Why a node calls a request invalid; one of release 0.1.0 does not see what it does not know. */
+    static String whyInvalid(ClientReply reply) {
+        return reply.getReason().startsWith("a request needs an operation")
+                ? "node " + reply.getNodeId()
+                        + " knows only set and get of one key; this is refused until all nodes are upgraded"
+                : reply.getReason();
     }
 
     /** An answer other than DONE, in a sentence. */

@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -84,12 +85,44 @@ public final class RequestLogic {
     }
 
     /**
+     * Starts a transaction, as {@link #write} and {@link #ask} do a SET.
+     *
+     * @param asked the name that it had when its outcome was unknown; null for a new one
+     */
+    public long transact(long now, TransactionRequest transaction, WriteId asked, long deadlineNanos, Caller caller) {
+        Operation operation = delivery.operation(OperationCase.TRANSACTION, now, deadlineNanos);
+        operation.transaction = transaction;
+        operation.isWrite = true;
+        operation.caller = caller;
+        operation.isAsked = asked != null;
+        operation.writeId = asked;
+        operation.uncertain = asked == null ? 0 : 1;
+        return submit(now, operation);
+    }
+
+    /** Starts a read of several keys, of any bytes. */
+    public long getMany(long now, List<ByteString> keys, ReadMode mode, long deadlineNanos) {
+        Operation operation = delivery.operation(
+                OperationCase.GET_MANY, ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
+        operation.keys = keys;
+        operation.leastIndex = mode == ReadMode.SESSION ? seenIndex : 0;
+        return submit(now, operation);
+    }
+
+    /**
      * Starts a read. One of a session reflects whatever this client was told before.
      *
      * @param stalenessMillisMax age of the data, if the mode is {@link ReadMode#BOUNDED}; else of no meaning
      */
     public long get(long now, ByteString key, ReadMode mode, long stalenessMillisMax, long deadlineNanos) {
+        return get(now, key, false, mode, stalenessMillisMax, deadlineNanos);
+    }
+
+    /** The same; with {@code anyBytes}, key and value need not be UTF-8. */
+    public long get(
+            long now, ByteString key, boolean anyBytes, ReadMode mode, long stalenessMillisMax, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.GET, key, ByteString.EMPTY, mode, now, deadlineNanos);
+        operation.anyBytes = anyBytes;
         operation.stalenessMillisMax = stalenessMillisMax;
         operation.leastIndex = mode == ReadMode.SESSION ? seenIndex : 0;
         return submit(now, operation);
@@ -297,7 +330,7 @@ public final class RequestLogic {
                 if (operation.kind == OperationCase.OPEN_SESSION) {
                     delivery.retryLater(now, operation);
                 } else {
-                    delivery.end(operation, Outcomes.invalid(operation, reply.getReason()));
+                    delivery.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(reply)));
                 }
             }
             default -> delivery.retryLater(now, operation);
@@ -320,10 +353,18 @@ public final class RequestLogic {
             delivery.end(operation, null);
             return;
         }
+        if (reply.hasTransaction() && !reply.getTransaction().getSettled() && operation.uncertain > 1) {
+            // This copy changed nothing, but another may yet: it would take a lock that its owner has given up.
+            operation.uncertain--;
+            if (operation.current == attempt) {
+                delivery.retrySoon(now, operation);
+            }
+            return;
+        }
         if (operation.isWrite) {
             delivery.numbers.done();
         }
-        if (operation.isWrite || operation.kind == OperationCase.GET) {
+        if (operation.isWrite || operation.isRead()) {
             see(reply.getIndex());
         }
         delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply));

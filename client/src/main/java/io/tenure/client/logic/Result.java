@@ -1,7 +1,10 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.TransactionReply;
+import java.util.List;
 
 /** What became of an operation. */
 public sealed interface Result {
@@ -21,7 +24,13 @@ public sealed interface Result {
      * @param index nothing after it is in the answer; a session that waits for it never goes back
      * @param ageMillis how old the data were at most; 0 if the read is linearizable, -1 if it is not known
      */
-    record Found(int node, long term, long index, ByteString value, long ageMillis) implements Result {}
+    record Found(int node, long term, long index, ByteString value, long ageMillis, long revision) implements Result {}
+
+    /** A read of many keys is done; {@code index} as of {@link Found}. */
+    record FoundMany(int node, long index, List<KeyVersion> versions) implements Result {}
+
+    /** A transaction is over, whether it held or not, and no copy of it can take effect any more. */
+    record Judged(int node, long term, long index, TransactionReply reply) implements Result {}
 
     /** A node's view of itself. */
     record Status(NodeStatus status) implements Result {}

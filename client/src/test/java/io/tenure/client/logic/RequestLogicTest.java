@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.LogicScript.Sent;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -358,5 +360,26 @@ class RequestLogicTest {
                 reply(0, Outcome.DONE).setId(sent.request().getId()).build());
         world.absorb();
         assertThat(world.results).doesNotContainKey(get);
+    }
+
+    @Test
+    void whoHasSentTwiceBelievesOnlyAnAnswerThatSpendsTheNumber() {
+        long lock = world.logic.transact(
+                world.now, TransactionRequest.getDefaultInstance(), null, RequestLogic.NEVER, null);
+        world.absorb();
+        world.openSession(8);
+        Sent first = world.next();
+        world.pass(1_000);
+        Sent second = world.next();
+        assertThat(first.request().getTransaction().getResent()).isFalse();
+        assertThat(second.request().getTransaction().getResent()).isTrue();
+        world.answer(first, reply(first.node(), Outcome.DONE).setTransaction(TransactionReply.getDefaultInstance()));
+        assertThat(world.results).doesNotContainKey(lock);
+        world.answer(
+                second,
+                reply(second.node(), Outcome.DONE)
+                        .setTransaction(
+                                TransactionReply.newBuilder().setHeld(true).setSettled(true)));
+        assertThat(((Result.Judged) world.results.get(lock)).reply().getHeld()).isTrue();
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.node.settings;
 
+import io.tenure.entry.Format;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.lease.ClockDrift;
@@ -25,6 +26,7 @@ import java.util.function.Function;
  * @param adaptiveTiming whether that is only what timing begins with: then it fits the measured round trips
  * @param strictLease neither reads nor writes without a lease
  * @param clockDriftMax how far the rate of a clock may be off, as a fraction (docs/lease.md, 1.1)
+ * @param formatMax the latest format of log and snapshots to which the cluster may switch
  * @param placement which member is to lead
  */
 public record Settings(
@@ -39,6 +41,7 @@ public record Settings(
         boolean adaptiveTiming,
         boolean strictLease,
         double clockDriftMax,
+        int formatMax,
         Threading threading,
         SettingsLimits limits,
         SettingsSnapshots snapshots,
@@ -230,7 +233,8 @@ public record Settings(
         }
         text.append("listens on " + peerBind() + " and " + clientBind() + ", keeps its data in " + nodeFolder() + "\n");
         text.append(timingSummary()).append("\n");
-        text.append("threading " + lower(threading) + ", log level " + lower(logLevel) + "\n");
+        text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
+                + (formatMax < Format.LATEST ? ", no switch beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary()).append('\n');
         text.append(snapshots.summary()).append('\n');

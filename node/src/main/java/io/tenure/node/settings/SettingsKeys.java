@@ -22,6 +22,7 @@ public final class SettingsKeys {
             "adaptiveTiming",
             "strictLease",
             "clockDriftMax",
+            "formatMax",
             "threading",
             "limits",
             "snapshots",

@@ -1,5 +1,6 @@
 package io.tenure.node.settings;
 
+import io.tenure.entry.Format;
 import io.tenure.node.settings.Settings.Dump;
 import io.tenure.node.settings.Settings.LogLevel;
 import io.tenure.node.settings.Settings.Member;
@@ -53,6 +54,7 @@ final class SettingsParser {
                 durations.adaptive(),
                 top.bool("strictLease", profile == Profile.ASSIGNMENT),
                 clockDriftMax,
+                top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST),
                 top.choice("threading", Threading.SHARED),
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),

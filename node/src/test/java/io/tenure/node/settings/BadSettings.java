@@ -105,7 +105,7 @@ public final class BadSettings {
         added(
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
-                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, clockDriftMax, threading, "
+                        + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, clockDriftMax, formatMax, threading, "
                         + "limits, snapshots, scrub, placement, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(

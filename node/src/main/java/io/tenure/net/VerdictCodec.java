@@ -1,0 +1,68 @@
+package io.tenure.net;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.entry.KeyValue;
+import io.tenure.handoff.Verdict;
+import io.tenure.handoff.Version;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+
+/** Verdicts and keys in the words of the wire. Values are not copied: their arrays never change. Any thread. */
+final class VerdictCodec {
+    private VerdictCodec() {}
+
+    /** Of the transaction that came to stand at {@code index}. */
+    static TransactionReply encode(Verdict verdict, long index) {
+        TransactionReply.Builder reply = TransactionReply.newBuilder()
+                .setHeld(verdict.held())
+                .setChanged(verdict.changed())
+                .setSettled(verdict.settled())
+                .setForgotten(verdict.forgotten())
+                .setFailedAt(verdict.failedAt());
+        if (verdict.failedKey() != null) {
+            reply.setFailedKey(encode(verdict.failedKey(), index));
+        }
+        for (Verdict.Step step : verdict.steps()) {
+            StepReply.Builder told = StepReply.newBuilder()
+                    .setSkipped(step.skipped())
+                    .setChanged(step.changed())
+                    .setRevision(revision(step.revision(), index))
+                    .setDeadlineMillis(step.deadlineMillis())
+                    .setNumber(step.number())
+                    .setDecimal(step.decimal());
+            reply.addSteps(step.previous() == null ? told : told.setPrevious(encode(step.previous(), index)));
+        }
+        return reply.build();
+    }
+
+    private static KeyVersion encode(Version version, long index) {
+        return version.value() == null
+                ? KeyVersion.getDefaultInstance()
+                : KeyVersion.newBuilder()
+                        .setValue(UnsafeByteOperations.unsafeWrap(version.value()))
+                        .setRevision(revision(version.revision(), index))
+                        .setDeadlineMillis(version.deadlineMillis())
+                        .build();
+    }
+
+    private static long revision(long judged, long index) {
+        return judged == Version.OWN_REVISION ? index : judged;
+    }
+
+    /** Of a {@link KeyValue}, or null. */
+    static KeyVersion version(byte[] keyValue) {
+        return keyValue == null
+                ? KeyVersion.getDefaultInstance()
+                : KeyVersion.newBuilder()
+                        .setValue(value(keyValue))
+                        .setRevision(KeyValue.revision(keyValue))
+                        .setDeadlineMillis(KeyValue.deadlineMillis(keyValue))
+                        .build();
+    }
+
+    static ByteString value(byte[] keyValue) {
+        return UnsafeByteOperations.unsafeWrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    }
+}

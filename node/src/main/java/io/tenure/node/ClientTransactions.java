@@ -1,0 +1,174 @@
+package io.tenure.node;
+
+import com.google.protobuf.ByteString;
+import io.tenure.entry.KeyHash;
+import io.tenure.entry.LineEncoder;
+import io.tenure.entry.SessionTag;
+import io.tenure.handoff.Answer;
+import io.tenure.handoff.Receipt;
+import io.tenure.handoff.Reply;
+import io.tenure.handoff.Verdict;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Output;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.store.StateMachine;
+import io.tenure.transaction.Resend;
+import io.tenure.transaction.Tip;
+import io.tenure.transaction.TooLargeException;
+import io.tenure.transaction.Trial;
+import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Has transactions judged, proposes their effects, and keeps each verdict until the core lets it go. The first one of a cluster brings on the
+ * switch of formats. Confined to the raft agent's thread.
+ */
+final class ClientTransactions {
+    /** Of verdicts that wait; beyond it clients are told BUSY. */
+    private static final long WAITING_BYTES_MAX = 8 << 20;
+
+    private static final long STEP_BYTES = 64;
+
+    private final Raft raft;
+    private final StateMachine store;
+    private final TransactionRules rules;
+    private final Proposals proposals;
+    private final Consumer<Input> step;
+    private final Consumer<Answer> answers;
+    private final Long2ObjectHashMap<Verdict> verdicts = new Long2ObjectHashMap<>();
+
+    /** Those who are told to come again once the switch is applied. */
+    private final LongHashSet switchTickets = new LongHashSet();
+
+    private long waitingBytes;
+
+    /** Null until this leadership needs it. */
+    private Tip tip;
+
+    private long tipTerm;
+
+    ClientTransactions(
+            Raft raft,
+            StateMachine store,
+            TransactionRules rules,
+            Proposals proposals,
+            Consumer<Input> step,
+            Consumer<Answer> answers) {
+        this.raft = raft;
+        this.store = store;
+        this.rules = rules;
+        this.proposals = proposals;
+        this.step = step;
+        this.answers = answers;
+    }
+
+    /** Before the requests of a turn. */
+    void beginTurn() {
+        if (raft.role() != Role.LEADER || raft.currentTerm() != tipTerm) {
+            tip = null;
+        } else if (tip != null) {
+            tip.beginTurn();
+        }
+    }
+
+    /** The log holds it already. */
+    void onResend(long ticket, TransactionRequest request, Receipt receipt) {
+        keep(ticket, Resend.verdict(request, receipt));
+    }
+
+    /** The log of this leader does not hold it. */
+    void onNew(long ticket, TransactionRequest request) {
+        for (ByteString key : Transactions.keys(request)) {
+            proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
+        }
+        if (tip == null) {
+            tip = new Tip(raft.log(), store);
+            tipTerm = raft.currentTerm();
+        }
+        if (waitingBytes > WAITING_BYTES_MAX || !tip.catchUp()) {
+            answers.accept(refusal(ticket, Outcome.BUSY));
+        } else if (store.switchIndex() == 0) {
+            switchFormat(ticket);
+        } else {
+            try {
+                carryOut(ticket, request, new Trial(request, tip, rules.valueBytesMax()));
+            } catch (TooLargeException e) {
+                answers.accept(new Answer.Invalid(ticket, e.getMessage()));
+            }
+        }
+    }
+
+    /** The lease shows that a majority is connected. */
+    private void switchFormat(long ticket) {
+        String objection = tip.hasSwitch() ? null : rules.objectionToSwitch();
+        if (objection != null) {
+            answers.accept(new Answer.Invalid(ticket, objection));
+        } else if (tip.hasSwitch() || raft.lease() == null) {
+            answers.accept(refusal(ticket, Outcome.BUSY));
+        } else {
+            switchTickets.add(ticket);
+            step.accept(new Input.Propose(ticket, LineEncoder.formatSwitch(raft.currentTerm())));
+        }
+    }
+
+    private void carryOut(long ticket, TransactionRequest request, Trial trial) {
+        if (!trial.needsLine()) {
+            keep(ticket, trial.verdict());
+            step.accept(new Input.Confirm(ticket, trial.restsOnIndex()));
+            return;
+        }
+        long addedBytes = trial.addedBytes(store);
+        Outcome noRoom = proposals.takeRoom(addedBytes) ? null : proposals.takeLastRoom(addedBytes, trial.grows(store));
+        if (noRoom != null) {
+            answers.accept(refusal(ticket, noRoom));
+            return;
+        }
+        keep(ticket, trial.verdict());
+        proposals.add(
+                ticket,
+                trial.changes(),
+                SessionTag.judged(request.getSession(), trial.verdict().held()),
+                request.getNumber());
+    }
+
+    /** What to tell once the applier has come so far; null if the ticket is no transaction's. */
+    Answer takeAnswer(Output.Ready ready) {
+        if (!switchTickets.isEmpty() && switchTickets.remove(ready.ticket())) {
+            return refusal(ready.ticket(), Outcome.BUSY);
+        }
+        Verdict verdict = take(ready.ticket());
+        return verdict == null
+                ? null
+                : new Answer.Judged(ready.ticket(), raft.currentTerm(), raft.leader(), ready.index(), verdict);
+    }
+
+    /** The ticket is refused. */
+    void forget(long ticket) {
+        switchTickets.remove(ticket);
+        take(ticket);
+    }
+
+    private void keep(long ticket, Verdict verdict) {
+        verdicts.put(ticket, verdict);
+        waitingBytes += bytesOf(verdict);
+    }
+
+    private Verdict take(long ticket) {
+        Verdict verdict = verdicts.isEmpty() ? null : verdicts.remove(ticket);
+        waitingBytes -= verdict == null ? 0 : bytesOf(verdict);
+        return verdict;
+    }
+
+    private static long bytesOf(Verdict verdict) {
+        return verdict.valueBytes() + STEP_BYTES * verdict.steps().size();
+    }
+
+    private Reply refusal(long ticket, Outcome outcome) {
+        return new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
+    }
+}

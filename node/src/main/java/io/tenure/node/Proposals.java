@@ -1,0 +1,138 @@
+package io.tenure.node;
+
+import io.tenure.entry.Change;
+import io.tenure.entry.KeyValue;
+import io.tenure.entry.LineEncoder;
+import io.tenure.entry.SessionTag;
+import io.tenure.net.Write;
+import io.tenure.raft.Entry;
+import io.tenure.raft.Input;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Raft;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Writes that are encoded, once, and wait to be proposed together; and whether the members have room for one more. Until then neither the
+ * session table nor the tip of the log knows them, and the core may still refuse them. Confined to the raft agent's thread.
+ */
+final class Proposals {
+    /** Bytes of lines encoded before they are proposed, and may be refused as BUSY. */
+    private static final int ENCODED_BYTES_MAX = 4 << 20;
+
+    /** Writes that add nothing may be under way with so much of the data's room though that is taken. */
+    private static final int SPARE_SHARE = 8;
+
+    /** Hashes of keys that are kept; a large set takes long to clear ever after. */
+    private static final int KEYS_MAX = 256;
+
+    private final Raft raft;
+    private final Consumer<Input> step;
+    private final LineEncoder encoder = new LineEncoder();
+    private final LongArrayList tickets = new LongArrayList();
+    private final LongHashSet names = new LongHashSet();
+    private final LongHashSet keyHashes = new LongHashSet();
+
+    /** Whether keys are changed that are not among {@link #keyHashes}, as those of plain SETs never are. */
+    private boolean hasOtherKeys;
+
+    /** Of what was encoded, or more: what the data may still grow by. */
+    private long leftBytes;
+
+    private boolean takesOnlyDeletions;
+
+    Proposals(Raft raft, Consumer<Input> step) {
+        this.raft = raft;
+        this.step = step;
+    }
+
+    /** Proposes what was encoded. */
+    void propose() {
+        if (encoder.count() == 0) {
+            return;
+        }
+        List<Entry> entries = encoder.finish();
+        for (int i = 0; i < entries.size(); i++) {
+            step.accept(new Input.Propose(tickets.getLong(i), entries.get(i)));
+        }
+        tickets.clear();
+        names.clear();
+        keyHashes.clear();
+        hasOtherKeys = false;
+    }
+
+    /** Before a request is looked up in the session table. Names that merely collide cost an early proposal, nothing else. */
+    void proposeIfNamed(long session, long number) {
+        if (!names.isEmpty() && names.contains(nameHash(session, number))) {
+            propose();
+        }
+    }
+
+    /** Before a key is looked up at the tip of the log. */
+    void proposeIfChanging(long keyHash) {
+        if (hasOtherKeys || keyHashes.contains(keyHash)) {
+            propose();
+        }
+    }
+
+    void add(long ticket, Write write) {
+        encoder.append(
+                write.operation(), write.key(), write.value(), write.session(), write.number(), raft.currentTerm());
+        hasOtherKeys = true;
+        onAdded(ticket, write.session(), write.number());
+    }
+
+    void add(long ticket, List<Change> changes, long sessionTag, long number) {
+        encoder.append(changes, sessionTag, number, raft.currentTerm());
+        hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
+        for (int i = 0; i < changes.size() && !hasOtherKeys; i++) {
+            keyHashes.add(KeyValue.keyHash(changes.get(i).keyValue()));
+        }
+        onAdded(ticket, SessionTag.session(sessionTag), number);
+    }
+
+    private void onAdded(long ticket, long session, long number) {
+        tickets.addLong(ticket);
+        names.add(nameHash(session, number));
+        if (encoder.bytes() >= ENCODED_BYTES_MAX) {
+            propose();
+        }
+    }
+
+    /** Takes room for values of so many bytes if there is plenty; else {@link #takeLastRoom} decides. What sets no value always has room. */
+    boolean takeRoom(long addedBytes) {
+        if (encoder.count() == 0) {
+            leftBytes = raft.memoryLeftBytes();
+            takesOnlyDeletions = raft.takesOnlyDeletions();
+        }
+        boolean hasRoom = addedBytes == 0 || (leftBytes >= addedBytes && !takesOnlyDeletions);
+        leftBytes -= hasRoom ? addedBytes : 0;
+        return hasRoom;
+    }
+
+    /**
+     * Why the members have no room for the write; null if they have. Memory takes one that does not make the data grow a little longer; it adds
+     * something for a while, too.
+     */
+    Outcome takeLastRoom(long addedBytes, boolean grows) {
+        if (takesOnlyDeletions) {
+            return Outcome.DISK_FULL;
+        }
+        MemoryUse use = raft.memoryUse();
+        boolean nothingIsUnderWay = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();
+        boolean passesBy = nothingIsUnderWay || leftBytes + use.dataBytesMax() / SPARE_SHARE >= addedBytes;
+        if (passesBy && !grows) {
+            leftBytes -= addedBytes;
+            return null;
+        }
+        boolean waits = use.dataBytes() + addedBytes <= use.dataBytesMax();
+        return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
+    }
+
+    private static long nameHash(long session, long number) {
+        return session * 0x9E3779B97F4A7C15L + number;
+    }
+}

@@ -1,0 +1,144 @@
+package io.tenure.sim;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.WriteId;
+import io.tenure.entry.SessionTag;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Entry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * What a client is told of a transaction, or a read of many keys, is what the {@link KeyModel} says at one place of the committed log: not
+ * before anything that anybody was told when it was asked, and at its own line if it has changed something. What was told to have changed nothing
+ * never does.
+ */
+final class AnswersFitTheLog extends Invariant {
+    private final Committed committed;
+    private final KeyModel model;
+    private final Set<Long> claimed = new HashSet<>();
+    private final List<WriteId> withoutEffect = new ArrayList<>();
+    private long floor;
+    private int judged;
+
+    AnswersFitTheLog(Committed committed) {
+        this.committed = committed;
+        this.model = committed.model();
+    }
+
+    /** What is asked from now on must reflect the log up to here. */
+    long floor() {
+        return floor;
+    }
+
+    /** Transactions that were answered. */
+    int judged() {
+        return judged;
+    }
+
+    void onJudged(TransactionRequest request, WriteId name, long askedFloor, long index, TransactionReply told) {
+        judged++;
+        require(index <= committed.lastIndex(), "an answer at {}, which nobody has committed", index);
+        if (!told.getChanged()) {
+            withoutEffect.add(name);
+            explain(
+                    askedFloor,
+                    index,
+                    at -> fits(request, model.play(request, at, index).reply(), told),
+                    () -> request + " -> " + told);
+            return;
+        }
+        KeyModel.Played played = model.play(request, index - 1, index);
+        require(
+                fits(request, played.reply(), told),
+                "{} at {} was told {}, not {}",
+                request,
+                index,
+                told,
+                played.reply());
+        onWritten(askedFloor, index, played.after());
+    }
+
+    /** A write is done at {@code index}, and should have left that. */
+    void onWritten(long askedFloor, long index, Map<ByteString, KeyVersion> after) {
+        require(index > askedFloor && claimed.add(index), "entry {} is another write's", index);
+        after.forEach((key, expected) -> require(
+                model.at(key, index).equals(expected),
+                "entry {} has left {}, not {}",
+                index,
+                model.at(key, index),
+                expected));
+        require(
+                after.keySet().containsAll(KeyModel.keysOf(committed.get(index).entry())),
+                "entry {} changes other keys",
+                index);
+        floor = Math.max(floor, index);
+    }
+
+    void onRead(List<ByteString> keys, long askedFloor, long index, List<KeyVersion> told) {
+        explain(
+                askedFloor,
+                Math.min(index, committed.lastIndex()),
+                at -> keys.stream().map(key -> model.at(key, at)).toList().equals(told),
+                () -> keys + " -> " + told);
+    }
+
+    void onNotDone(WriteId name) {
+        withoutEffect.add(name);
+    }
+
+    /** The earliest place that explains an answer binds later ones least. */
+    private void explain(long from, long to, LongPredicate fitsAt, Supplier<String> what) {
+        long at = from;
+        while (at <= to && !fitsAt.test(at)) {
+            at++;
+        }
+        require(at <= to, "no state from {} to {} explains {}", from, to, what);
+        floor = Math.max(floor, at);
+    }
+
+    private static boolean fits(TransactionRequest request, TransactionReply expected, TransactionReply told) {
+        TransactionReply.Builder known = expected.toBuilder().setSettled(told.getSettled());
+        if (told.getForgotten() && !mustBeRemembered(request, expected)) {
+            known.setForgotten(true).clearSteps().clearFailedAt().clearFailedKey();
+        } else if (told.getStepsCount() == 1
+                && known.getStepsCount() == 1
+                && told.getSteps(0).getDeadlineMillis() < 0) {
+            known.getStepsBuilder(0).setDeadlineMillis(-1);
+        }
+        return known.build().equals(told);
+    }
+
+    private static boolean mustBeRemembered(TransactionRequest request, TransactionReply expected) {
+        return expected.getChanged()
+                && request.getStepsCount() == 1
+                && !request.getSteps(0).getReturnPrevious()
+                && List.of(StepKind.ADD, StepKind.APPEND, StepKind.DELETE)
+                        .contains(request.getSteps(0).getKind());
+    }
+
+    @Override
+    void atEnd() {
+        Set<List<Long>> effective = new HashSet<>();
+        for (long index = 1; index <= committed.lastIndex(); index++) {
+            Entry entry = committed.get(index).entry();
+            if (entry != null && entry.keyHash() != Entry.NO_KEY) {
+                effective.add(List.of(SessionTag.session(entry.session()), entry.number()));
+            }
+        }
+        for (WriteId name : withoutEffect) {
+            require(
+                    !effective.contains(List.of(name.session(), name.number())),
+                    "{} was told to have changed nothing, and has",
+                    name);
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package io.tenure.sim;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Entry;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** What every key was at every index, read off the committed lines; and what a transaction makes of that. Shares no code with the product. */
+final class KeyModel {
+    static final KeyVersion ABSENT = KeyVersion.getDefaultInstance();
+
+    /** What a transaction tells, and leaves of the keys that it touches. */
+    record Played(TransactionReply reply, Map<ByteString, KeyVersion> after) {}
+
+    private final Map<ByteString, TreeMap<Long, KeyVersion>> versions = new LinkedHashMap<>();
+    private long switchIndex;
+
+    /** Takes in the next line. */
+    void add(long index, Entry entry) {
+        Deque<String> words = wordsOf(entry);
+        while (words.size() > 1) {
+            String verb = words.remove();
+            if (verb.equals("FORMAT")) {
+                switchIndex = index;
+                words.remove();
+            } else if (!verb.equals("TXN") && !verb.equals("NO-OP")) {
+                ByteString key = unescape(words.remove());
+                KeyVersion after = after(verb, words, at(key, index), index);
+                versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
+            }
+        }
+    }
+
+    private static KeyVersion after(String verb, Deque<String> words, KeyVersion before, long index) {
+        if (verb.equals("DEL")) {
+            return ABSENT;
+        }
+        if (verb.equals("EXPIRE")) {
+            return before.toBuilder()
+                    .setDeadlineMillis(Long.parseLong(words.remove()))
+                    .build();
+        }
+        ByteString value = unescape(words.remove());
+        long deadline = 0;
+        if (words.element().equals("UNTIL")) {
+            words.remove();
+            deadline = Long.parseLong(words.remove());
+        }
+        return version(value, index, deadline);
+    }
+
+    /** The keys that a line changes. */
+    static Set<ByteString> keysOf(Entry entry) {
+        KeyModel alone = new KeyModel();
+        alone.add(1, entry);
+        return alone.keys();
+    }
+
+    /** All that were ever written. */
+    Set<ByteString> keys() {
+        return versions.keySet();
+    }
+
+    long switchIndex() {
+        return switchIndex;
+    }
+
+    KeyVersion at(ByteString key, long index) {
+        Map.Entry<Long, KeyVersion> newest =
+                versions.containsKey(key) ? versions.get(key).floorEntry(index) : null;
+        if (newest == null || !newest.getValue().hasValue()) {
+            return ABSENT;
+        }
+        long revision = switchIndex == 0 || index < switchIndex
+                ? 0
+                : Math.max(switchIndex, newest.getValue().getRevision());
+        return newest.getValue().toBuilder().setRevision(revision).build();
+    }
+
+    /** Plays it on the state at {@code index}; what it sets gets {@code revision}. */
+    Played play(TransactionRequest request, long index, long revision) {
+        Map<ByteString, KeyVersion> after = new HashMap<>();
+        Set<ByteString> written = new HashSet<>();
+        Predicate<KeyCondition> holds = condition -> holds(
+                condition,
+                after.getOrDefault(condition.getKey(), at(condition.getKey(), index)),
+                written.contains(condition.getKey()));
+        for (int i = 0; i < request.getConditionsCount(); i++) {
+            if (!holds.test(request.getConditions(i))) {
+                return failed(i, at(request.getConditions(i).getKey(), index));
+            }
+        }
+        TransactionReply.Builder reply = TransactionReply.newBuilder().setHeld(true);
+        for (KeyStep step : request.getStepsList()) {
+            KeyVersion before = after.getOrDefault(step.getKey(), at(step.getKey(), index));
+            KeyVersion next = null;
+            if (step.getConditionsList().stream().allMatch(holds)) {
+                next = take(step, before, revision);
+                if (next == null && !step.getSkipIfNoSum()) {
+                    return failed(request.getConditionsCount() + reply.getStepsCount(), at(step.getKey(), index));
+                }
+            }
+            boolean sets = next != null
+                    && next.hasValue()
+                    && step.getKind() != StepKind.GET
+                    && step.getKind() != StepKind.EXPIRE;
+            if (sets) {
+                written.add(step.getKey());
+            }
+            reply.addSteps(tell(step, before, next, sets));
+            after.put(step.getKey(), next == null ? before : next);
+        }
+        boolean changed =
+                after.entrySet().stream().anyMatch(each -> !each.getValue().equals(at(each.getKey(), index)));
+        return new Played(reply.setChanged(changed).build(), after);
+    }
+
+    private static Played failed(int position, KeyVersion key) {
+        return new Played(
+                TransactionReply.newBuilder()
+                        .setFailedAt(position)
+                        .setFailedKey(key)
+                        .build(),
+                Map.of());
+    }
+
+    private static boolean holds(KeyCondition condition, KeyVersion key, boolean isJustWritten) {
+        long revision = isJustWritten && key.hasValue() ? Long.MAX_VALUE : key.getRevision();
+        return switch (condition.getTestCase()) {
+            case PRESENT -> key.hasValue() == condition.getPresent();
+            case VALUE -> key.hasValue() && key.getValue().equals(condition.getValue());
+            case REVISION -> revision == condition.getRevision();
+            case REVISION_AT_MOST -> revision <= condition.getRevisionAtMost();
+            default -> key.getDeadlineMillis() == condition.getDeadlineMillis();
+        };
+    }
+
+    /** Null if there is no sum. */
+    private static KeyVersion take(KeyStep step, KeyVersion before, long revision) {
+        long kept = before.getDeadlineMillis();
+        boolean hasDeadline = step.hasMillisFromNow() || (step.hasMillisLater() && kept > 0);
+        long deadline =
+                !hasDeadline ? 0 : step.hasMillisFromNow() ? step.getMillisFromNow() : kept + step.getMillisLater();
+        if (hasDeadline && deadline <= 0) {
+            return ABSENT;
+        }
+        return switch (step.getKind()) {
+            case GET -> before;
+            case DELETE -> ABSENT;
+            case SET -> version(step.getValue(), revision, deadline);
+            case APPEND -> version(before.getValue().concat(step.getValue()), revision, kept);
+            case EXPIRE ->
+                before.hasValue()
+                        ? before.toBuilder().setDeadlineMillis(deadline).build()
+                        : ABSENT;
+            default -> {
+                String sum = sum(step, before.hasValue() ? before.getValue().toStringUtf8() : "0");
+                yield sum == null ? null : version(ByteString.copyFromUtf8(sum), revision, kept);
+            }
+        };
+    }
+
+    private static String sum(KeyStep step, String before) {
+        if (step.getKind() == StepKind.ADD_DECIMAL) {
+            return before.matches("-?\\d+(\\.\\d+)?")
+                    ? new BigDecimal(before)
+                            .add(new BigDecimal(step.getValue().toStringUtf8()))
+                            .setScale(17, RoundingMode.HALF_EVEN)
+                            .stripTrailingZeros()
+                            .toPlainString()
+                    : null;
+        }
+        if (!before.matches("0|-?[1-9]\\d*") || new BigInteger(before).bitLength() >= Long.SIZE) {
+            return null;
+        }
+        BigInteger sum = new BigInteger(before).add(BigInteger.valueOf(step.getAmount()));
+        return sum.bitLength() < Long.SIZE ? sum.toString() : null;
+    }
+
+    private static StepReply tell(KeyStep step, KeyVersion before, KeyVersion next, boolean sets) {
+        KeyVersion after = next == null ? before : next;
+        StepReply.Builder told = StepReply.newBuilder()
+                .setSkipped(next == null)
+                .setChanged(sets || !after.equals(before))
+                .setRevision(after.getRevision())
+                .setDeadlineMillis(after.getDeadlineMillis());
+        if (step.getReturnPrevious()) {
+            told.setPrevious(before);
+        }
+        switch (next == null ? StepKind.STEP_KIND_UNSPECIFIED : step.getKind()) {
+            case ADD -> told.setNumber(Long.parseLong(after.getValue().toStringUtf8()));
+            case ADD_DECIMAL -> told.setDecimalBytes(after.getValue());
+            case GET, APPEND -> told.setNumber(after.getValue().size());
+            default -> {}
+        }
+        return told.build();
+    }
+
+    static KeyVersion version(ByteString value, long revision, long deadline) {
+        return KeyVersion.newBuilder()
+                .setValue(value)
+                .setRevision(revision)
+                .setDeadlineMillis(deadline)
+                .build();
+    }
+
+    private static Deque<String> wordsOf(Entry entry) {
+        return new ArrayDeque<>(
+                List.of(new String(entry.bytes(), entry.offset(), entry.length() - 1, StandardCharsets.ISO_8859_1)
+                        .split(" ", -1)));
+    }
+
+    private static ByteString unescape(String word) {
+        StringBuilder bytes = new StringBuilder();
+        int at = 0;
+        for (int escape = word.indexOf('\\'); escape >= 0; escape = word.indexOf('\\', at)) {
+            char letter = word.charAt(escape + 1);
+            bytes.append(word, at, escape);
+            at = escape + (letter == 'x' ? 4 : letter == 'u' ? 6 : 2);
+            if (at > escape + 2) {
+                bytes.append((char) Integer.parseInt(word.substring(escape + 2, at), 16));
+            } else if (letter != 'e') {
+                bytes.append("\\ \t\n\r".charAt("\\stnr".indexOf(letter)));
+            }
+        }
+        return ByteString.copyFrom(bytes + word.substring(at), StandardCharsets.ISO_8859_1);
+    }
+}

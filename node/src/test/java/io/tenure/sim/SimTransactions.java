@@ -1,0 +1,234 @@
+package io.tenure.sim;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.Caller;
+import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, and plain SETs between them. */
+final class SimTransactions {
+    private static final long MILLI = 1_000_000;
+    private static final int ASKS_MAX = 3;
+    private static final int OPEN_MAX = 3;
+
+    /** Of their own, as values here come again. The last two sort otherwise as UTF-16. */
+    private static final List<ByteString> KEYS =
+            List.of(text("t0"), text("UNTIL"), text("t\uff21"), ByteString.fromHex("74f00020"));
+
+    private static final List<ByteString> VALUES = List.of(
+            text("1"), text("-7"), text("9223372036854775806"), text(""), text("UNTIL"), ByteString.fromHex("ff20c3"));
+
+    private static final List<StepKind> KINDS = List.of(
+            StepKind.SET,
+            StepKind.SET,
+            StepKind.DELETE,
+            StepKind.DELETE,
+            StepKind.ADD,
+            StepKind.ADD,
+            StepKind.ADD,
+            StepKind.GET,
+            StepKind.APPEND,
+            StepKind.ADD_DECIMAL,
+            StepKind.EXPIRE);
+
+    /** A transaction under way, over all its attempts. */
+    final class Open implements Caller {
+        private final TransactionRequest request;
+        private final long floor = answers.floor();
+        private WriteId name;
+        private int asks;
+
+        /** Null until it is over. */
+        Result result;
+
+        private Open(TransactionRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public boolean named(WriteId newName) {
+            name = newName;
+            return true;
+        }
+    }
+
+    private final World world;
+    private final SimClient client;
+    private final RandomGenerator random;
+    private final AnswersFitTheLog answers;
+    private final KeyModel model;
+    private final Map<Long, Consumer<Result>> open = new HashMap<>();
+    private boolean finished;
+
+    SimTransactions(World world, SimClient client) {
+        this.world = world;
+        this.client = client;
+        random = new SplittableRandom(31 * world.scenario().seed + client.id());
+        answers = world.witness().answers();
+        model = world.witness().committed().model();
+    }
+
+    static ByteString text(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    /** Begins to work. */
+    void begin() {
+        if (finished) {
+            return;
+        }
+        for (int burst = 1 + random.nextInt(2); burst > 0 && open.size() < OPEN_MAX; burst--) {
+            switch (random.nextInt(8)) {
+                case 0 -> set();
+                case 1 -> read();
+                default -> start(new Open(draw()), null);
+            }
+        }
+        client.act();
+        world.timeline().in(MILLI + random.nextLong(16 * world.scenario().thinkNanos), this::begin);
+    }
+
+    void finish() {
+        finished = true;
+    }
+
+    boolean isIdle() {
+        return open.isEmpty();
+    }
+
+    /** For scripts. */
+    Open send(TransactionRequest request) {
+        Open sent = new Open(request);
+        start(sent, null);
+        client.act();
+        return sent;
+    }
+
+    /** Whether that operation was one of these. */
+    boolean complete(long number, Result result) {
+        Consumer<Result> waiting = open.remove(number);
+        if (waiting != null) {
+            waiting.accept(result);
+        }
+        return waiting != null;
+    }
+
+    private void start(Open sent, WriteId asked) {
+        open.put(
+                client.logic().transact(client.now(), sent.request, asked, deadline(), sent),
+                result -> end(sent, result));
+    }
+
+    private void end(Open sent, Result result) {
+        world.story()
+                .tellIfKept(
+                        client.now(),
+                        () -> ("client " + client.id() + ": " + sent.name + " " + sent.request + " -> " + result)
+                                .replaceAll("\\s+", " "));
+        if (result instanceof Result.Judged judged) {
+            answers.onJudged(sent.request, sent.name, sent.floor, judged.index(), judged.reply());
+        } else if (result instanceof Result.Failed failed) {
+            if (failed.failure() == Result.Failure.INVALID && !failed.reason().contains("upgraded")) {
+                throw new Violation("RequestsAreValid", failed.reason());
+            }
+            if (failed.writeId() != null && sent.asks++ < ASKS_MAX) {
+                start(sent, failed.writeId());
+                world.timeline().in(0, client::act);
+                return;
+            }
+            if (failed.writeId() == null && sent.name != null) {
+                answers.onNotDone(sent.name);
+            }
+        }
+        sent.result = result;
+    }
+
+    private void set() {
+        ByteString key = KEYS.get(random.nextInt(KEYS.size() - 1));
+        ByteString value = text(Integer.toString(random.nextInt(100)));
+        long floor = answers.floor();
+        open.put(client.logic().write(client.now(), OperationCase.SET, key, value, deadline(), null), result -> {
+            if (result instanceof Result.Written written) {
+                boolean hasRevision = model.switchIndex() > 0 && model.switchIndex() < written.index();
+                answers.onWritten(
+                        floor,
+                        written.index(),
+                        Map.of(key, KeyModel.version(value, hasRevision ? written.index() : 0, 0)));
+            }
+        });
+    }
+
+    private void read() {
+        ReadMode mode =
+                pick(List.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.FOLLOWER, ReadMode.BOUNDED, ReadMode.SESSION));
+        long floor = mode == ReadMode.SESSION ? client.logic().seenIndex() : answers.floor();
+        open.put(client.logic().getMany(client.now(), KEYS, mode, deadline()), result -> {
+            if (result instanceof Result.FoundMany found) {
+                answers.onRead(KEYS, floor, found.index(), found.versions());
+            }
+        });
+    }
+
+    private long deadline() {
+        return client.now() + MILLI * (200 + random.nextInt(3000));
+    }
+
+    private TransactionRequest draw() {
+        TransactionRequest.Builder request = TransactionRequest.newBuilder();
+        while (random.nextInt(3) == 0) {
+            request.addConditions(drawCondition());
+        }
+        do {
+            request.addSteps(drawStep());
+        } while (random.nextInt(3) == 0);
+        return request.build();
+    }
+
+    private KeyStep drawStep() {
+        KeyStep.Builder step = KeyStep.newBuilder()
+                .setKind(pick(KINDS))
+                .setKey(pick(KEYS))
+                .setReturnPrevious(random.nextInt(5) == 0)
+                .setSkipIfNoSum(random.nextInt(4) == 0)
+                .setAmount(random.nextInt(-3, 9));
+        step.setValue(step.getKind() == StepKind.ADD_DECIMAL ? text("0.5") : pick(VALUES));
+        if (step.getKind() == StepKind.SET || step.getKind() == StepKind.EXPIRE) {
+            switch (random.nextInt(4)) {
+                case 0 -> step.setMillisFromNow(random.nextInt(-1, 9));
+                case 1 -> step.setMillisLater(random.nextInt(-2, 3));
+                default -> {}
+            }
+        }
+        return (random.nextInt(6) == 0 ? step.addConditions(drawCondition()) : step).build();
+    }
+
+    /** Mostly one that held a moment ago. */
+    private KeyCondition.Builder drawCondition() {
+        KeyCondition.Builder condition = KeyCondition.newBuilder().setKey(pick(KEYS));
+        KeyVersion seen = model.at(condition.getKey(), answers.floor());
+        return switch (random.nextInt(6)) {
+            case 0 -> condition.setValue(seen.getValue());
+            case 1 -> condition.setRevision(seen.getRevision());
+            case 2 -> condition.setRevisionAtMost(answers.floor());
+            case 3 -> condition.setDeadlineMillis(seen.getDeadlineMillis());
+            default -> condition.setPresent(random.nextBoolean());
+        };
+    }
+
+    private <T> T pick(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}

@@ -1,0 +1,66 @@
+package io.tenure.sim;
+
+import io.tenure.entry.Format;
+import io.tenure.raft.Entry;
+import java.util.List;
+
+/** Nothing of the second format is written before all members allow it, or in a folder that an older program would open. */
+final class SwitchIsSafe extends Invariant {
+    private final List<SimNode> nodes;
+
+    /** By node: where its log has the switch, 0 if nowhere; and what its folder was last seen to say. */
+    private final long[] switchIndex;
+
+    private final boolean[] wasMarked;
+
+    SwitchIsSafe(List<SimNode> nodes) {
+        this.nodes = nodes;
+        switchIndex = new long[nodes.size()];
+        wasMarked = new boolean[nodes.size()];
+    }
+
+    @Override
+    void onStart(SimNode node) {
+        read(node, 1);
+        checkFolder(node);
+    }
+
+    @Override
+    void onTurn(SimNode node, long firstChanged) {
+        read(node, firstChanged);
+        if (wasMarked[node.id] != (switchIndex[node.id] > 0) && node.raft.durableIndex() == node.log.lastIndex()) {
+            checkFolder(node);
+        }
+    }
+
+    private void read(SimNode node, long from) {
+        switchIndex[node.id] = from <= switchIndex[node.id] ? 0 : switchIndex[node.id];
+        for (long index = from; index <= node.log.lastIndex(); index++) {
+            Entry entry = node.log.entry(index);
+            if (entry == null ? index == node.store.switchIndex() : Format.isSwitch(entry)) {
+                require(switchIndex[node.id] == 0, "{} has a second switch at {}", node, index);
+                require(
+                        nodes.stream().allMatch(each -> each.settings.formatMax() == Format.LATEST),
+                        "{} has a switch that a member does not allow",
+                        node);
+                switchIndex[node.id] = index;
+            }
+            require(
+                    entry == null || switchIndex[node.id] > 0 || Format.of(entry) == Format.FIRST,
+                    "{} has {} before the switch",
+                    node,
+                    entry);
+        }
+    }
+
+    private void checkFolder(SimNode node) {
+        String metadata = node.durableMetadata();
+        wasMarked[node.id] = switchIndex[node.id] > 0;
+        require(
+                metadata.isEmpty() || metadata.contains("\ncluster simulated\n") != wasMarked[node.id],
+                "{} has its switch at {}, and metadata {}",
+                node,
+                switchIndex[node.id],
+                metadata);
+    }
+}

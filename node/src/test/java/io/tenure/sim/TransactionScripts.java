@@ -1,0 +1,166 @@
+package io.tenure.sim;
+
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+
+/** Schedules about late copies, the switch of formats, and deletions as the way out; played by {@link Script}. */
+final class TransactionScripts {
+    private static final long MILLI = 1_000_000;
+    private static final int LARGE = 1200;
+
+    /** Of term 0, and no client's. */
+    private static final long SESSION = (1L << 32) + 1000;
+
+    private TransactionScripts() {}
+
+    /** Node 0 is alone when it appends the switch, and has to cut it: its folder is one for older programs again. */
+    static void switchIsCut(World world) {
+        Script.startAndMeet0(world);
+        Script.await(world, "all have it", () -> Script.committedEverywhere(world));
+        long last = Script.log(world, 0).lastIndex();
+        world.filter((from, to, message) -> from != 0 && to != 0);
+        SimClient client = world.clients().get(0);
+        client.transactions().send(step(StepKind.DELETE, 0, 0));
+        Script.await(world, "node 0 has stored the switch", () -> Script.stores(world, 0, last + 1));
+        world.network().isolate(world.placeOf(client), world.nodes().size());
+        Script.await(world, "another one leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        world.filter((from, to, message) -> true);
+        Script.await(
+                world,
+                "node 0 has cut it",
+                () -> Script.log(world, 0).term(last + 1) > Script.log(world, 0).term(last)
+                        && Script.stores(world, 0, last + 1));
+    }
+
+    /** The leader was started again, and has not heard node 2 since: what it has noted counts. */
+    static void switchWithoutAMember(World world) {
+        Script.startAndMeet0(world);
+        world.stop(2, 20_000 * MILLI);
+        restart0(world);
+        if (!isDone(world, StepKind.DELETE, 0, 0)) {
+            throw new Violation("Progress", "no switch while a member is down");
+        }
+    }
+
+    private static void restart0(World world) {
+        world.stop(0, 10 * MILLI);
+        Script.await(world, "node 0 is gone", () -> world.process(0) == null);
+        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
+    }
+
+    /** A resend is told that the lock is taken. Its first copy comes when the lock is free, and again after a snapshot and a restart. */
+    static void lateLock(World world) {
+        Script.startAndMeet0(world);
+        expect(isDone(world, StepKind.SET, 0, 1), "the lock can't be taken");
+        expect(!ask(world, 0, lock(1).setResent(true)).getTransaction().getHeld(), "the lock is taken twice");
+        expect(isDone(world, StepKind.DELETE, 0, 0), "the lock can't be given back");
+        expect(!ask(world, 0, lock(1)).getTransaction().getHeld(), "a late copy takes a lock that was given up");
+        expect(isDone(world, StepKind.SET, 1, 2000), "no log for a snapshot");
+        SimNode node = world.nodes().get(0);
+        Script.await(
+                world,
+                "there is a snapshot",
+                () -> node.disk.durableNames(node.folder).contains("snapshot.txt"));
+        restart0(world);
+        ClientReply again = ask(world, 0, lock(1));
+        expect(again.hasTransaction() && !again.getTransaction().getHeld(), "after a restart it is told " + again);
+    }
+
+    /** Node 0 is cut off, and by its slow clock still leads when another one has freed the lock. */
+    static void conflictAtAnOldLeader(World world) {
+        Script.startAndMeet0(world);
+        expect(isDone(world, StepKind.SET, 0, 1), "the lock can't be taken");
+        Script.await(world, "all have it", () -> Script.committedEverywhere(world));
+        world.filter((from, to, message) -> from != 0 && to != 0);
+        Script.await(world, "another one leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        TransactionRequest.Builder unlock =
+                step(StepKind.DELETE, 0, 0).toBuilder().setNumber(1);
+        expect(
+                ask(world, Script.leads(world, 1) ? 1 : 2, unlock)
+                        .getTransaction()
+                        .getChanged(),
+                "the lock can't be given back");
+        Script.await(world, "node 0 leads still", () -> Script.leads(world, 0), 0);
+        expect(!ask(world, 0, lock(2)).hasTransaction(), "the old leader says that the lock is taken");
+    }
+
+    private static TransactionRequest.Builder lock(long number) {
+        TransactionRequest set = step(StepKind.SET, 0, 1);
+        return set.toBuilder()
+                .setNumber(number)
+                .addConditions(KeyCondition.newBuilder()
+                        .setKey(set.getSteps(0).getKey())
+                        .setPresent(false));
+    }
+
+    private static ClientReply ask(World world, int node, TransactionRequest.Builder request) {
+        LateCopy copy = new LateCopy();
+        copy.deliver(
+                world.process(node),
+                ClientRequest.newBuilder()
+                        .setId(1)
+                        .setTransaction(request.setSession(SESSION))
+                        .build());
+        Script.await(world, "node " + node + " answers", copy::isAnswered);
+        return copy.answer();
+    }
+
+    private static void expect(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Violation("AnswersFitTheLog", otherwise);
+        }
+    }
+
+    /** Memory is used up, and deletions give it back. */
+    static void fullMemory(World world) {
+        Script.startAndMeet0(world);
+        fillAndEmpty(world);
+    }
+
+    /** All disks fill up with the nodes' own files, three times over. */
+    static void fullDisks(World world) {
+        Script.startAndMeet0(world);
+        world.nodes().forEach(node -> node.disk.fill(Scenario.DISK_RESERVE_BYTES + (400 << 10)));
+        for (int round = 0; round < 3; round++) {
+            fillAndEmpty(world);
+        }
+    }
+
+    private static void fillAndEmpty(World world) {
+        int keys = 0;
+        while (isDone(world, StepKind.SET, keys, LARGE)) {
+            keys++;
+        }
+        check(keys >= 2, "there was room for " + keys + " keys");
+        for (int key = 0; key < keys; key++) {
+            check(isDone(world, StepKind.DELETE, key, 0), "deletion " + key + " of " + keys + " is refused");
+        }
+        check(isDone(world, StepKind.SET, 0, LARGE), "deletions have made no room");
+    }
+
+    private static boolean isDone(World world, StepKind kind, int key, int length) {
+        SimTransactions.Open sent = world.clients().get(0).transactions().send(step(kind, key, length));
+        Script.await(world, kind + " " + key + " is over", () -> sent.result != null, SimClient.IDLE_NANOS_MAX);
+        return sent.result instanceof Result.Judged;
+    }
+
+    private static TransactionRequest step(StepKind kind, int key, int length) {
+        return TransactionRequest.newBuilder()
+                .addSteps(KeyStep.newBuilder()
+                        .setKind(kind)
+                        .setKey(SimTransactions.text("large" + key))
+                        .setValue(SimTransactions.text("x".repeat(length))))
+                .build();
+    }
+
+    private static void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Violation("DeletionsGoOn", otherwise);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.tenure.protocol;
+
+import java.util.regex.Pattern;
+
+/** What counts as a decimal number in a step {@code ADD_DECIMAL}: bounded, so that no sum takes long. */
+public final class Decimals {
+    private static final Pattern ONE =
+            Pattern.compile("[+-]?(\\d{1,128}(\\.\\d{0,128})?|\\.\\d{1,128})([eE][+-]?\\d{1,2})?");
+
+    private Decimals() {}
+
+    /** Whether it is one, as {@code -1.5} and {@code 2e10} are. */
+    public static boolean isOne(String text) {
+        return ONE.matcher(text).matches();
+    }
+}

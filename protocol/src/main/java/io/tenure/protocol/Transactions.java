@@ -1,0 +1,78 @@
+package io.tenure.protocol;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What client and node can tell of a transaction without any data. */
+public final class Transactions {
+    private Transactions() {}
+
+    /** All keys that it reads or writes, some perhaps more than once. */
+    public static List<ByteString> keys(TransactionRequest request) {
+        List<ByteString> keys = new ArrayList<>(request.getStepsCount() + request.getConditionsCount());
+        for (KeyStep step : request.getStepsList()) {
+            keys.add(step.getKey());
+            for (KeyCondition condition : step.getConditionsList()) {
+                keys.add(condition.getKey());
+            }
+        }
+        for (KeyCondition condition : request.getConditionsList()) {
+            keys.add(condition.getKey());
+        }
+        return keys;
+    }
+
+    /** What is wrong with its conditions and steps, in a sentence with the limit in it; null if nothing is. */
+    public static String wrongWith(TransactionRequest request, int keyBytesMax, int valueBytesMax) {
+        int conditions = request.getConditionsCount();
+        for (int i = 0; i < request.getStepsCount(); i++) {
+            String wrong = wrongWith(request.getSteps(i), keyBytesMax, valueBytesMax);
+            if (wrong != null) {
+                return request.getStepsCount() == 1 ? wrong : "step " + (i + 1) + ": " + wrong;
+            }
+            conditions += request.getSteps(i).getConditionsCount();
+        }
+        if (Math.max(conditions, request.getStepsCount()) > Limits.KEYS_A_REQUEST_MAX) {
+            return "a transaction of " + request.getStepsCount() + " steps and " + conditions + " conditions; at most "
+                    + Limits.KEYS_A_REQUEST_MAX + " of each are allowed";
+        }
+        return wrongWith(request.getConditionsList());
+    }
+
+    private static String wrongWith(KeyStep step, int keyBytesMax, int valueBytesMax) {
+        StepKind kind = step.getKind();
+        if (kind == StepKind.STEP_KIND_UNSPECIFIED || kind == StepKind.UNRECOGNIZED) {
+            return "a step of kind " + step.getKindValue() + " is not known";
+        }
+        if (step.getDeadlineCase() != KeyStep.DeadlineCase.DEADLINE_NOT_SET
+                && kind != StepKind.SET
+                && kind != StepKind.EXPIRE) {
+            return kind + " takes no deadline; SET and EXPIRE do";
+        }
+        if (kind == StepKind.ADD_DECIMAL && !Decimals.isOne(step.getValue().toStringUtf8())) {
+            return "what is to be added is no decimal number, as -1.5 and 2e10 are";
+        }
+        // What was written when longer keys were allowed can be read and deleted.
+        boolean makesNoKey = kind == StepKind.GET || kind == StepKind.DELETE || kind == StepKind.EXPIRE;
+        String wrong = Limits.tooLong("key", step.getKey().size(), makesNoKey ? Limits.KEY_BYTES_MAX : keyBytesMax);
+        wrong = wrong == null ? Limits.tooLong("value", step.getValue().size(), valueBytesMax) : wrong;
+        return wrong == null ? wrongWith(step.getConditionsList()) : wrong;
+    }
+
+    private static String wrongWith(List<KeyCondition> conditions) {
+        for (KeyCondition condition : conditions) {
+            String wrong = condition.getTestCase() == KeyCondition.TestCase.TEST_NOT_SET
+                    ? "a condition needs a test: present, value, revision, revision_at_most or deadline_millis"
+                    : Limits.tooLong("key", condition.getKey().size(), Limits.KEY_BYTES_MAX);
+            if (wrong != null) {
+                return wrong;
+            }
+        }
+        return null;
+    }
+}
