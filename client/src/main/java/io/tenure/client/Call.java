@@ -7,9 +7,12 @@ import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.Function;
 
 /** One call of a user on its way to the event loop and back; also what its result means to the user. */
 abstract class Call<T> {
@@ -49,7 +52,7 @@ abstract class Call<T> {
     }
 
     /** A write, or a write asked for again. */
-    static final class Write extends Call<WriteResult> implements Caller {
+    abstract static class Write extends Call<WriteResult> implements Caller {
         private static final AtomicReferenceFieldUpdater<Write, Object> NAME =
                 AtomicReferenceFieldUpdater.newUpdater(Write.class, Object.class, "name");
 
@@ -59,45 +62,22 @@ abstract class Call<T> {
         /** The write's {@link WriteId}, null before it has one, or {@link Left}. */
         private volatile Object name;
 
-        final OperationCase kind;
-        final String key;
-        final String value;
-        private final ByteString keyBytes;
-        private final ByteString valueBytes;
-        private final RequestId asked;
+        /** Null for a new write. */
+        final RequestId asked;
 
-        /**
-         * Makes the call.
-         *
-         * @param asked null for a new write
-         */
-        Write(
-                OperationCase kind,
-                String key,
-                String value,
-                ByteString keyBytes,
-                ByteString valueBytes,
-                RequestId asked,
-                long deadline) {
-            super(deadline);
-            this.kind = kind;
-            this.key = key;
-            this.value = value;
-            this.keyBytes = keyBytes;
-            this.valueBytes = valueBytes;
+        Write(RequestId asked, long deadlineNanos) {
+            super(deadlineNanos);
             this.asked = asked;
         }
 
-        @Override
-        long start(RequestLogic logic, long now) {
-            return asked == null
-                    ? logic.write(now, kind, keyBytes, valueBytes, deadlineNanos, this)
-                    : logic.ask(now, asked.writeId(), kind, keyBytes, valueBytes, deadlineNanos);
-        }
+        /** What to ask again with, under this name. */
+        abstract RequestId under(WriteId id);
 
         @Override
         void finish(Result result) {
-            if (result instanceof Result.Written written) {
+            if (result instanceof Result.Judged judged) {
+                future.complete(WriteResult.of(judged));
+            } else if (result instanceof Result.Written written) {
                 future.complete(new WriteResult(written.node(), written.term(), written.index()));
             } else {
                 end(exception((Result.Failed) result));
@@ -113,12 +93,7 @@ abstract class Call<T> {
         }
 
         private RequestId requestId(WriteId id) {
-            return asked != null || id == null ? asked : RequestId.of(id, this);
-        }
-
-        @Override
-        int bytes() {
-            return keyBytes.size() + valueBytes.size();
+            return asked != null || id == null ? asked : under(id);
         }
 
         /** Either who leaves sees the name, or it is never used. */
@@ -139,7 +114,107 @@ abstract class Call<T> {
         }
     }
 
-    /** A read. */
+    /** A plain SET. */
+    static final class PlainSet extends Write {
+        private final ByteString key;
+        private final ByteString value;
+
+        PlainSet(ByteString key, ByteString value, RequestId asked, long deadlineNanos) {
+            super(asked, deadlineNanos);
+            this.key = key;
+            this.value = value;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return asked == null
+                    ? logic.write(now, OperationCase.SET, key, value, deadlineNanos, this)
+                    : logic.ask(now, asked.writeId(), OperationCase.SET, key, value, deadlineNanos);
+        }
+
+        @Override
+        RequestId under(WriteId id) {
+            return new RequestId(id.session(), id.birthIndex(), id.number(), key.toStringUtf8(), value.toStringUtf8());
+        }
+
+        @Override
+        int bytes() {
+            return key.size() + value.size();
+        }
+    }
+
+    /** Any other write. */
+    static final class Transact extends Write {
+        private final Transaction transaction;
+
+        Transact(Transaction transaction, RequestId asked, long deadlineNanos) {
+            super(asked, deadlineNanos);
+            this.transaction = transaction;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return logic.transact(now, transaction.wire, asked == null ? null : asked.writeId(), deadlineNanos, this);
+        }
+
+        @Override
+        RequestId under(WriteId id) {
+            return new RequestId(id.session(), id.birthIndex(), id.number(), transaction);
+        }
+
+        @Override
+        int bytes() {
+            return transaction.wire.getSerializedSize();
+        }
+    }
+
+    /** A read of any bytes, and of any number of keys. */
+    static final class ReadVersions<T> extends Call<T> {
+        private final List<ByteString> keys;
+        private final ReadOptions options;
+        private final Function<List<Versioned>, T> told;
+
+        ReadVersions(
+                List<ByteString> keys, ReadOptions options, Function<List<Versioned>, T> told, long deadlineNanos) {
+            super(deadlineNanos);
+            this.keys = keys;
+            this.options = Objects.requireNonNull(options, "readOptions is null");
+            this.told = told;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            var mode = Read.onTheWire(options.mode());
+            return keys.size() == 1
+                    ? logic.get(
+                            now, keys.get(0), true, mode, options.maxStaleness().toMillis(), deadlineNanos)
+                    : logic.getMany(now, keys, mode, deadlineNanos);
+        }
+
+        @Override
+        int bytes() {
+            return keys.stream().mapToInt(ByteString::size).sum();
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Found found) {
+                future.complete(told.apply(List.of(new Versioned(found.value(), found.revision()))));
+            } else if (result instanceof Result.FoundMany found) {
+                future.complete(
+                        told.apply(found.versions().stream().map(Versioned::of).toList()));
+            } else {
+                end(refusal((Result.Failed) result));
+            }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return new NotDoneException("not done: " + because, -1, -1, cause);
+        }
+    }
+
+    /** A read of one key, as text. */
     static final class Read extends Call<ReadResult> {
         /** The value alone. */
         final CompletableFuture<Optional<String>> value = new CompletableFuture<>();
@@ -184,7 +259,13 @@ abstract class Call<T> {
                 Optional<Duration> age =
                         found.ageMillis() < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(found.ageMillis()));
                 Optional<String> text = Optional.ofNullable(found.value()).map(ByteString::toStringUtf8);
-                future.complete(new ReadResult(text, found.node(), found.term(), found.index(), age));
+                future.complete(new ReadResult(
+                        text,
+                        found.node(),
+                        found.term(),
+                        found.index(),
+                        age,
+                        Versioned.revisionOf(found.value(), found.revision())));
                 value.complete(text);
             } else {
                 end(refusal((Result.Failed) result));

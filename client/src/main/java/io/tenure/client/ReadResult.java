@@ -11,5 +11,12 @@ import java.util.Optional;
  * @param term of that node then
  * @param index nothing after it in the log is in the answer
  * @param age how old the data were at most; zero if the read is linearizable, empty if the node can't tell
+ * @param revision see {@link Versioned#revision}
  */
-public record ReadResult(Optional<String> value, int node, long term, long index, Optional<Duration> age) {}
+public record ReadResult(
+        Optional<String> value, int node, long term, long index, Optional<Duration> age, long revision) {
+    /** Of a cluster that tells no revisions. */
+    public ReadResult(Optional<String> value, int node, long term, long index, Optional<Duration> age) {
+        this(value, node, term, index, age, value.isPresent() ? Versioned.NO_REVISION : 0);
+    }
+}

@@ -1,8 +1,9 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
-import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * A client of a Tenure cluster. Connects when it is first used, finds the leader, and sends again until it is answered
@@ -51,7 +53,50 @@ public final class TenureClient implements AutoCloseable {
 
     /** Writes, and waits until a majority has the write on disk. */
     public WriteResult set(String key, String value) {
-        return write(OperationCase.SET, key, value, null);
+        return await(plainSet(key, value, null));
+    }
+
+    /** Writes if the condition holds; see {@link WriteResult#held}. */
+    public WriteResult set(String key, String value, Condition condition) {
+        return await(transact(Transaction.when(condition).then(Step.set(key, value))));
+    }
+
+    /** Writes any bytes. */
+    public WriteResult setBytes(byte[] key, byte[] value) {
+        return await(setOfBytes(key, value));
+    }
+
+    /** Writes up to 1,000 keys, all at once. */
+    public WriteResult setAll(Map<String, String> values) {
+        return await(transact(settingAll(values)));
+    }
+
+    /** Deletes a key; {@link WriteResult#changed} tells whether it was there. */
+    public WriteResult delete(String key) {
+        return await(transact(Transaction.of(Step.delete(key))));
+    }
+
+    /** Deletes a key if the condition holds; see {@link WriteResult#held}. */
+    public WriteResult delete(String key, Condition condition) {
+        return await(transact(Transaction.when(condition).then(Step.delete(key))));
+    }
+
+    /** Deletes a key of any bytes. */
+    public WriteResult deleteBytes(byte[] key) {
+        return await(transact(Transaction.of(Step.delete(key))));
+    }
+
+    /**
+     * Adds to a counter: a signed number of 64 bits in decimal digits, 0 if the key is absent. {@link WriteResult#sum} tells what it came to. Does
+     * not hold if the value is anything else, or the sum is out of range.
+     */
+    public WriteResult add(String key, long amount) {
+        return await(transact(Transaction.of(Step.add(key, amount))));
+    }
+
+    /** Takes all steps at once if all conditions hold; see {@link WriteResult#held}. */
+    public WriteResult execute(Transaction transaction) {
+        return await(transact(transaction));
     }
 
     /** Reads; empty if the key is absent. */
@@ -71,6 +116,26 @@ public final class TenureClient implements AutoCloseable {
         return await(call.future, call::leave);
     }
 
+    /** Reads any bytes; empty if the key is absent. */
+    public Optional<byte[]> getBytes(byte[] key) {
+        return await(readOfBytes(key));
+    }
+
+    /** Reads up to 1,000 keys from one state; the answers are in their order. */
+    public List<Versioned> getAll(List<String> keys) {
+        return await(readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));
+    }
+
+    /** The same in the given mode; for several keys, {@link ReadMode#BOUNDED} asks the leader as {@link ReadMode#FOLLOWER} does. */
+    public List<Versioned> readAll(List<String> keys, ReadOptions readOptions) {
+        return await(readOfAll(keys, Utf8::encode, readOptions));
+    }
+
+    /** The same for keys of any bytes. */
+    public List<Versioned> readAllBytes(List<byte[]> keys, ReadOptions readOptions) {
+        return await(readOfAll(keys, Utf8::copy, readOptions));
+    }
+
     /**
      * Where the session of {@link ReadMode#SESSION} stands: up to here what this client was told reflects the log. Handed to another
      * client's {@link #continueSession}, in another process say, it makes that one see no less.
@@ -84,10 +149,9 @@ public final class TenureClient implements AutoCloseable {
         loop.continueSession(sessionIndex);
     }
 
-    /** Does the write of unknown outcome unless it is done already, and waits for it. May be unknown again. */
+    /** Does the write of unknown outcome, of any kind, unless it is over already, and tells what came of it. May be unknown again. */
     public WriteResult ask(RequestId requestId) {
-        Objects.requireNonNull(requestId, "requestId is null");
-        return write(OperationCase.SET, requestId.key(), requestId.value(), requestId);
+        return await(again(requestId));
     }
 
     /** Asks every node how it sees itself. Unreachable nodes are listed as such. */
@@ -140,36 +204,131 @@ public final class TenureClient implements AutoCloseable {
         return call;
     }
 
-    /** Like {@link #set}, without waiting. */
+    /** Like {@link #set(String, String)}, without waiting. */
     public CompletableFuture<WriteResult> setAsync(String key, String value) {
-        return writeAsync(OperationCase.SET, key, value, null);
+        return submit(() -> plainSet(key, value, null));
+    }
+
+    /** Like {@link #set(String, String, Condition)}, without waiting. */
+    public CompletableFuture<WriteResult> setAsync(String key, String value, Condition condition) {
+        return submit(() -> transact(Transaction.when(condition).then(Step.set(key, value))));
+    }
+
+    /** Like {@link #setBytes(byte[], byte[])}, without waiting. */
+    public CompletableFuture<WriteResult> setBytesAsync(byte[] key, byte[] value) {
+        return submit(() -> setOfBytes(key, value));
+    }
+
+    /** Like {@link #setAll(Map)}, without waiting. */
+    public CompletableFuture<WriteResult> setAllAsync(Map<String, String> values) {
+        return submit(() -> transact(settingAll(values)));
+    }
+
+    /** Like {@link #delete(String)}, without waiting. */
+    public CompletableFuture<WriteResult> deleteAsync(String key) {
+        return submit(() -> transact(Transaction.of(Step.delete(key))));
+    }
+
+    /** Like {@link #delete(String, Condition)}, without waiting. */
+    public CompletableFuture<WriteResult> deleteAsync(String key, Condition condition) {
+        return submit(() -> transact(Transaction.when(condition).then(Step.delete(key))));
+    }
+
+    /** Like {@link #deleteBytes(byte[])}, without waiting. */
+    public CompletableFuture<WriteResult> deleteBytesAsync(byte[] key) {
+        return submit(() -> transact(Transaction.of(Step.delete(key))));
+    }
+
+    /** Like {@link #add(String, long)}, without waiting. */
+    public CompletableFuture<WriteResult> addAsync(String key, long amount) {
+        return submit(() -> transact(Transaction.of(Step.add(key, amount))));
+    }
+
+    /** Like {@link #execute(Transaction)}, without waiting. */
+    public CompletableFuture<WriteResult> executeAsync(Transaction transaction) {
+        return submit(() -> transact(transaction));
+    }
+
+    /** Like {@link #getBytes(byte[])}, without waiting. */
+    public CompletableFuture<Optional<byte[]>> getBytesAsync(byte[] key) {
+        return submit(() -> readOfBytes(key));
+    }
+
+    /** Like {@link #getAll(List)}, without waiting. */
+    public CompletableFuture<List<Versioned>> getAllAsync(List<String> keys) {
+        return submit(() -> readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));
+    }
+
+    /** Like {@link #readAll(List, ReadOptions)}, without waiting. */
+    public CompletableFuture<List<Versioned>> readAllAsync(List<String> keys, ReadOptions readOptions) {
+        return submit(() -> readOfAll(keys, Utf8::encode, readOptions));
+    }
+
+    /** Like {@link #readAllBytes(List, ReadOptions)}, without waiting. */
+    public CompletableFuture<List<Versioned>> readAllBytesAsync(List<byte[]> keys, ReadOptions readOptions) {
+        return submit(() -> readOfAll(keys, Utf8::copy, readOptions));
     }
 
     /** Like {@link #ask}, without waiting. */
     public CompletableFuture<WriteResult> askAsync(RequestId requestId) {
+        return submit(() -> again(requestId));
+    }
+
+    private Call.Write plainSet(String key, String value, RequestId asked) {
+        return new Call.PlainSet(Utf8.encode("key", key), Utf8.encode("value", value), asked, loop.deadlineNanos());
+    }
+
+    /** What is text needs nothing that an older node lacks. */
+    private Call.Write setOfBytes(byte[] key, byte[] value) {
+        Step step = Step.set(key, value);
+        return step.wire.getKey().isValidUtf8() && step.wire.getValue().isValidUtf8()
+                ? new Call.PlainSet(step.wire.getKey(), step.wire.getValue(), null, loop.deadlineNanos())
+                : transact(Transaction.of(step));
+    }
+
+    private static Transaction settingAll(Map<String, String> values) {
+        return Transaction.of(values.entrySet().stream()
+                .map(each -> Step.set(each.getKey(), each.getValue()))
+                .toList());
+    }
+
+    private Call.Write transact(Transaction transaction) {
+        return new Call.Transact(
+                Objects.requireNonNull(transaction, "transaction is null"), null, loop.deadlineNanos());
+    }
+
+    private Call.Write again(RequestId requestId) {
         Objects.requireNonNull(requestId, "requestId is null");
-        return writeAsync(OperationCase.SET, requestId.key(), requestId.value(), requestId);
+        return requestId.transaction() == null
+                ? plainSet(requestId.key(), requestId.value(), requestId)
+                : new Call.Transact(requestId.transaction(), requestId, loop.deadlineNanos());
     }
 
-    private WriteResult write(OperationCase kind, String key, String value, RequestId asked) {
-        Call.Write call = startWrite(kind, key, value, asked);
-        return await(call.future, call::leave);
+    private Call<Optional<byte[]>> readOfBytes(byte[] key) {
+        return new Call.ReadVersions<>(
+                List.of(Utf8.copy("key", key)),
+                ReadOptions.of(options.readMode()),
+                found -> found.get(0).bytes(),
+                loop.deadlineNanos());
     }
 
-    private CompletableFuture<WriteResult> writeAsync(OperationCase kind, String key, String value, RequestId asked) {
+    private <K> Call<List<Versioned>> readOfAll(
+            List<K> keys, BiFunction<String, K, ByteString> toBytes, ReadOptions readOptions) {
+        return new Call.ReadVersions<>(
+                keys.stream().map(key -> toBytes.apply("key", key)).toList(),
+                readOptions,
+                found -> found,
+                loop.deadlineNanos());
+    }
+
+    private <T> CompletableFuture<T> submit(Supplier<Call<T>> making) {
         try {
-            return startWrite(kind, key, value, asked).future;
+            Call<T> call = making.get();
+            loop.submit(call);
+            return call.future;
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private Call.Write startWrite(OperationCase kind, String key, String value, RequestId asked) {
-        ByteString keyBytes = Utf8.encode("key", key);
-        ByteString valueBytes = Utf8.encode("value", value);
-        Call.Write call = new Call.Write(kind, key, value, keyBytes, valueBytes, asked, loop.deadlineNanos());
-        loop.submit(call);
-        return call;
     }
 
     /** Like {@link #get(String)}, without waiting. */
@@ -213,16 +372,27 @@ public final class TenureClient implements AutoCloseable {
         loop.close();
     }
 
+    private void refuseInCallback() {
+        if (loop.isInLoop()) {
+            throw new IllegalStateException(
+                    "a blocking call in a callback of the client; use the asynchronous methods");
+        }
+    }
+
+    private <T> T await(Call<T> call) {
+        // First: who is refused must not have added to a counter all the same.
+        refuseInCallback();
+        loop.submit(call);
+        return await(call.future, call::leave);
+    }
+
     /**
      * Waits for the outcome.
      *
      * @param leave what to tell if it does not come, by the reason and its cause
      */
     private <T> T await(CompletableFuture<T> future, BiFunction<String, Throwable, TenureException> leave) {
-        if (loop.isInLoop()) {
-            throw new IllegalStateException(
-                    "a blocking call in a callback of the client; use the asynchronous methods");
-        }
+        refuseInCallback();
         try {
             return outcome(future);
         } catch (InterruptedException e) {

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /** Strings to the bytes of the wire, and nothing lost on the way. */
 final class Utf8 {
@@ -32,6 +33,23 @@ final class Utf8 {
             requirePairs(what, text);
         }
         return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    /** A copy of what the caller may change; {@code what} names it in the error. */
+    static ByteString copy(String what, byte[] bytes) {
+        return ByteString.copyFrom(Objects.requireNonNull(bytes, () -> what + " is null"));
+    }
+
+    /**
+     * The text that these bytes are.
+     *
+     * @throws IllegalStateException if they are none
+     */
+    static String decode(String what, ByteString bytes) {
+        if (!bytes.isValidUtf8()) {
+            throw new IllegalStateException(what + " is not valid UTF-8; take it as bytes");
+        }
+        return bytes.toStringUtf8();
     }
 
     /** Looks at eight bytes at a time: one that equals the mark becomes 0, and 0 alone borrows from its own highest bit. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tenure.client.logic.WriteId;
-import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -122,8 +121,7 @@ class CallersWhoLeaveTest {
 
     @Test
     void aClientThatBreaksKeepsTheNameOfAWrite() {
-        Call.Write call = new Call.Write(
-                OperationCase.SET, "a", "1", Utf8.encode("key", "a"), Utf8.encode("value", "1"), null, 0);
+        Call.Write call = new Call.PlainSet(Utf8.encode("key", "a"), Utf8.encode("value", "1"), null, 0);
         assertThat(call.named(new WriteId(7, 3, 1))).isTrue();
         call.fail("the client failed: java.lang.Error", new Error());
         assertThat(call.future.handle((done, failure) -> failure).join())

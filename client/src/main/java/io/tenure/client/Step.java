@@ -1,0 +1,97 @@
+package io.tenure.client;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+
+/**
+ * One operation of a {@link Transaction}, on one key. It sees what the steps before it did, and has a {@link StepResult}. Immutable. Text with
+ * half a surrogate pair is refused by {@link InvalidRequestException}.
+ */
+public final class Step {
+    final KeyStep wire;
+
+    private Step(KeyStep.Builder wire) {
+        this.wire = wire.build();
+    }
+
+    /** Reads the key; it is told as {@link StepResult#previous}. */
+    public static Step get(String key) {
+        return new Step(of(StepKind.GET, Utf8.encode("key", key)).setReturnPrevious(true));
+    }
+
+    /** The same, of any bytes. */
+    public static Step get(byte[] key) {
+        return new Step(of(StepKind.GET, Utf8.copy("key", key)).setReturnPrevious(true));
+    }
+
+    /** Gives the key this value. */
+    public static Step set(String key, String value) {
+        return new Step(of(StepKind.SET, Utf8.encode("key", key)).setValue(Utf8.encode("value", value)));
+    }
+
+    /** The same, of any bytes. */
+    public static Step set(byte[] key, byte[] value) {
+        return new Step(of(StepKind.SET, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
+    }
+
+    /** Deletes the key, if it is there. */
+    public static Step delete(String key) {
+        return new Step(of(StepKind.DELETE, Utf8.encode("key", key)));
+    }
+
+    /** The same, of any bytes. */
+    public static Step delete(byte[] key) {
+        return new Step(of(StepKind.DELETE, Utf8.copy("key", key)));
+    }
+
+    /** Adds to a counter, as {@link TenureClient#add} does. If there is no sum, the whole transaction does not hold. */
+    public static Step add(String key, long amount) {
+        return new Step(of(StepKind.ADD, Utf8.encode("key", key)).setAmount(amount));
+    }
+
+    /** The same, of any bytes. */
+    public static Step add(byte[] key, long amount) {
+        return new Step(of(StepKind.ADD, Utf8.copy("key", key)).setAmount(amount));
+    }
+
+    /** Puts this behind the value; an absent key counts as empty. */
+    public static Step append(String key, String value) {
+        return new Step(of(StepKind.APPEND, Utf8.encode("key", key)).setValue(Utf8.encode("value", value)));
+    }
+
+    /** The same, of any bytes. */
+    public static Step append(byte[] key, byte[] value) {
+        return new Step(of(StepKind.APPEND, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
+    }
+
+    /** The same step, but skipped unless this holds, too; the others are taken all the same. */
+    public Step onlyIf(Condition condition) {
+        return new Step(wire.toBuilder().addConditions(condition.wire));
+    }
+
+    /** The same step, whose result tells what the key was before. */
+    public Step returningPrevious() {
+        return new Step(wire.toBuilder().setReturnPrevious(true));
+    }
+
+    private static KeyStep.Builder of(StepKind kind, ByteString key) {
+        return KeyStep.newBuilder().setKind(kind).setKey(key);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Step that && wire.equals(that.wire);
+    }
+
+    @Override
+    public int hashCode() {
+        return wire.hashCode();
+    }
+
+    /** Without the value, which may be long. */
+    @Override
+    public String toString() {
+        return wire.getKind() + " " + wire.getKey().toStringUtf8();
+    }
+}
