@@ -66,6 +66,9 @@ final class Answers {
             json.writeStringField("key", key);
             json.writeBooleanField("found", value != null);
             json.writeStringField("value", value);
+            if (result.revision() > 0) {
+                json.writeNumberField("revision", result.revision());
+            }
             if (withSource) {
                 json.writeNumberField("node", result.node());
                 json.writeNumberField("index", result.index());

@@ -20,7 +20,10 @@ final class Complaints {
 
     /** A command ran and failed. */
     static int failed(Exception failure, CommandLine line, ParseResult parsed) throws Exception {
-        line.getErr().println("kv: " + failure.getMessage());
+        String advice = failure instanceof OutcomeUnknownException unknown
+                ? unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("")
+                : "";
+        line.getErr().println("kv: " + failure.getMessage() + advice);
         if (failure instanceof OutcomeUnknownException) {
             return Kv.UNKNOWN;
         }

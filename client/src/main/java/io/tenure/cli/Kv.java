@@ -5,8 +5,11 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
+import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
 import io.tenure.client.TransferResult;
+import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.CommandProcess;
@@ -14,13 +17,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -39,12 +45,19 @@ import picocli.CommandLine.Spec;
         description = "Reads and writes a Tenure cluster.",
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:refused, or bad usage", "2:certainly not done", "3:outcome unknown"})
+        exitCodeList = {
+            "0:done",
+            "1:refused, or bad usage",
+            "2:certainly not done",
+            "3:outcome unknown",
+            "4:a condition did not hold"
+        })
 public final class Kv implements Callable<Integer> {
     static final int DONE = 0;
     static final int REFUSED = 1;
     static final int NOT_DONE = 2;
     static final int UNKNOWN = 3;
+    static final int DID_NOT_HOLD = 4;
 
     /** How answers are printed. */
     enum Format {
@@ -171,7 +184,8 @@ public final class Kv implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(
-                spec.commandLine(), "say what to do: set, get, status, placement, transfer, shell or help");
+                spec.commandLine(),
+                "say what to do: set, get, delete, add, mset, mget, txn, status, placement, transfer, shell or help");
     }
 
     @Command(
@@ -189,7 +203,11 @@ public final class Kv implements Callable<Integer> {
                             names = "--file",
                             paramLabel = "FILE",
                             description = "Take the value from there, to the last byte; - is standard input.")
-                    String file)
+                    String file,
+            @Option(names = "--raw", description = "The file may hold any bytes, not just UTF-8.") boolean isRaw,
+            @Mixin ConditionOptions conditions,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
             throws IOException {
         if ((value == null) == (file == null)) {
             throw new ParameterException(
@@ -199,10 +217,118 @@ public final class Kv implements Callable<Integer> {
         if (!shellOptions.isEmpty() && ValueFile.STANDARD_INPUT.equals(file)) {
             throw new IOException("the shell reads commands from standard input; name a file");
         }
-        String text = file == null ? value : ValueFile.read(file, in);
-        WriteResult result = client().set(key, text);
+        byte[] keyBytes = spelling.bytes(key);
+        byte[] valueBytes = file == null ? spelling.bytes(value) : ValueFile.read(file, in, isRaw || spelling.isHex());
+        TypedTransaction typed = new TypedTransaction(spelling).when(key, conditions);
+        Optional<String> keyText = Spelling.text(keyBytes);
+        Optional<String> valueText = Spelling.text(valueBytes);
+        if (!typed.conditionKeys.isEmpty() || keyText.isEmpty() || valueText.isEmpty()) {
+            return transact(typed.then("set", key, Step.set(keyBytes, valueBytes)), ask, false);
+        }
+        WriteResult result = ask.set(client(), keyText.get(), valueText.get());
         hasWritten = true;
         Answers.printWritten(out, format, key, result);
+        return DONE;
+    }
+
+    @Command(
+            name = "delete",
+            aliases = "del",
+            description = "Deletes each KEY, all at once. Prints 1 for one that was there, else 0.")
+    int delete(
+            @Parameters(paramLabel = "KEY", arity = "1..*") List<String> keys,
+            @Mixin ConditionOptions conditions,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
+            throws IOException {
+        TypedTransaction typed = new TypedTransaction(spelling);
+        for (String key : keys) {
+            typed.when(key, conditions);
+        }
+        for (String key : keys) {
+            typed.read(List.of("delete", key));
+        }
+        return transact(typed, ask, true);
+    }
+
+    @Command(
+            name = "add",
+            description = "Adds N to the number under KEY, which is 0 if it is absent, and prints the sum.")
+    int add(
+            @Parameters(paramLabel = "KEY") String key,
+            @Parameters(paramLabel = "N", arity = "0..1", description = "A whole number, negative too (default: 1).")
+                    String amount,
+            @Mixin ConditionOptions conditions,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
+            throws IOException {
+        return transact(
+                new TypedTransaction(spelling)
+                        .when(key, conditions)
+                        .read(List.of("add", key, amount == null ? "1" : amount)),
+                ask,
+                true);
+    }
+
+    @Command(name = "mset", description = "Writes up to 1000 keys, all at once.")
+    int setMany(
+            @Parameters(paramLabel = "KEY VALUE", arity = "1..*") List<String> words,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
+            throws IOException {
+        if (words.size() % 2 == 1) {
+            throw new IOException("the value of '" + words.get(words.size() - 1) + "' is missing");
+        }
+        TypedTransaction typed = new TypedTransaction(spelling);
+        for (int i = 0; i < words.size(); i += 2) {
+            typed.read(List.of("set", words.get(i), words.get(i + 1)));
+        }
+        return transact(typed, ask, false);
+    }
+
+    @Command(
+            name = "txn",
+            description = "Takes all steps at once if all conditions hold, and prints a line for each step.",
+            footer = {
+                "%nConditions: " + TypedTransaction.CONDITIONS,
+                "Steps: " + TypedTransaction.STEPS,
+                "As in: kv txn if-value owner sam delete owner add released 1"
+            })
+    int transaction(
+            @Parameters(paramLabel = "WORD", arity = "1..*", description = "Conditions, then steps.")
+                    List<String> words,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
+            throws IOException {
+        return transact(new TypedTransaction(spelling).read(words), ask, true);
+    }
+
+    private int transact(TypedTransaction typed, AskOption ask, boolean tellsSteps) throws IOException {
+        WriteResult result = ask.execute(client(), typed.transaction());
+        hasWritten = result.changed();
+        answers(typed.spelling).print(typed, result, tellsSteps);
+        return result.held() ? DONE : DID_NOT_HOLD;
+    }
+
+    private KeyAnswers answers(Spelling spelling) {
+        return new KeyAnswers(out, spec.commandLine().getErr(), format, spelling);
+    }
+
+    @Command(name = "mget", description = "Prints the values of up to 1000 keys, all of one moment, a line for each.")
+    int getMany(
+            @Parameters(paramLabel = "KEY", arity = "1..*") List<String> keys,
+            @Option(
+                            names = "--read",
+                            paramLabel = "lease|quorum|follower|session",
+                            description = "Who answers, as with get.")
+                    ReadMode mode,
+            @Mixin Spelling spelling)
+            throws IOException {
+        List<byte[]> bytes = new ArrayList<>();
+        for (String key : keys) {
+            bytes.add(spelling.bytes(key));
+        }
+        answers(spelling).print(keys, client().readAllBytes(bytes, readOptions(mode, null)));
         return DONE;
     }
 
@@ -230,7 +356,16 @@ public final class Kv implements Callable<Integer> {
                             description =
                                     "With --read session: the node must have the log up to there. An earlier set or get told"
                                             + " it, as index, with -o json.")
-                    Long sessionIndex) {
+                    Long sessionIndex,
+            @Option(
+                            names = "--revision",
+                            description = "Print the revision in a line before the value; 0 if the key is absent."
+                                    + " Like the first delete or condition, this ends the way back to release 0.1.0.")
+                    boolean withRevision,
+            @Option(names = "--raw", description = "Print the bytes of the value as they are, and no line end.")
+                    boolean isRaw,
+            @Mixin Spelling spelling)
+            throws IOException {
         boolean bounded = maxStaleness != null || mode == ReadMode.BOUNDED;
         if (bounded && mode != null && mode != ReadMode.BOUNDED) {
             throw new ParameterException(spec.commandLine(), "--max-staleness goes without --read");
@@ -242,6 +377,10 @@ public final class Kv implements Callable<Integer> {
             }
             client().continueSession(sessionIndex);
         }
+        if (withRevision || isRaw || spelling.isHex()) {
+            getBytes(key, readOptions(mode, maxStaleness), withRevision, isRaw, spelling);
+            return DONE;
+        }
         ReadResult result = client().read(key, readOptions(mode, maxStaleness));
         Answers.printRead(out, format, key, result, mode != null || bounded);
         if (bounded && format == Format.TEXT) {
@@ -252,6 +391,28 @@ public final class Kv implements Callable<Integer> {
                             .println("kv: from node " + result.node() + ", at most " + age.toMillis() + " ms old"));
         }
         return DONE;
+    }
+
+    private void getBytes(String key, ReadOptions options, boolean withRevision, boolean isRaw, Spelling spelling)
+            throws IOException {
+        byte[] keyBytes = spelling.bytes(key);
+        Versioned found = client().readAllBytes(List.of(keyBytes), options).get(0);
+        if (withRevision && found.revision() == Versioned.NO_REVISION) {
+            // Keys have revisions from the cluster's first transaction on.
+            found = client().execute(Transaction.of(Step.get(keyBytes)))
+                    .steps()
+                    .get(0)
+                    .previous()
+                    .orElseThrow();
+        }
+        if (withRevision && format == Format.TEXT) {
+            out.println(found.revision());
+        }
+        if (isRaw && format == Format.TEXT) {
+            found.bytes().ifPresent(out.stream()::writeBytes);
+        } else {
+            answers(spelling).print(key, found);
+        }
     }
 
     private ReadOptions readOptions(ReadMode mode, Duration maxStaleness) {

@@ -24,7 +24,8 @@ import org.jline.terminal.TerminalBuilder;
 
 /** Commands one after another over one client, from a terminal or from a script. */
 final class Shell {
-    private static final List<String> COMMANDS = List.of("set", "get", "status", "placement", "transfer", "help");
+    private static final List<String> COMMANDS = List.of(
+            "set", "get", "delete", "del", "add", "mset", "mget", "txn", "status", "placement", "transfer", "help");
 
     /** What a JVM makes of bytes that are no character. */
     private static final char LOST = '\uFFFD';
@@ -169,6 +170,9 @@ final class Shell {
         if (words.equals(List.of("help"))) {
             out.println("set KEY VALUE | set KEY --file FILE | get KEY [--read=lease|quorum|follower|session |"
                     + " --max-staleness=2s] | status | placement | transfer [NODE] | help COMMAND | exit");
+            out.println(
+                    "delete KEY... | add KEY [N] | mset KEY VALUE... | mget KEY... | txn WORD...; set, delete and add take"
+                            + " --if-absent, --if-present, --if-value OLD, --if-revision N");
             out.println("Quote words that hold spaces; text that begins with a dash goes after --.");
         } else if (COMMANDS.contains(command)) {
             note(kv.execute(out, err, words.toArray(String[]::new)));
@@ -201,7 +205,18 @@ final class Shell {
                                 "--max-staleness=2s"),
                         NullCompleter.INSTANCE),
                 new ArgumentCompleter(
-                        new StringsCompleter("set", "status", "placement", "transfer", "help", "exit"),
+                        new StringsCompleter(
+                                "set",
+                                "delete",
+                                "add",
+                                "mset",
+                                "mget",
+                                "txn",
+                                "status",
+                                "placement",
+                                "transfer",
+                                "help",
+                                "exit"),
                         NullCompleter.INSTANCE));
     }
 }

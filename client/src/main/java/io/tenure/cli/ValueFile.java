@@ -5,6 +5,7 @@ import io.tenure.command.TypedText;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -23,16 +24,16 @@ final class ValueFile {
      *
      * @throws IOException if it is no value; the message names the file and says why
      */
-    static String read(String name, InputStream standardInput) throws IOException {
+    static byte[] read(String name, InputStream standardInput, boolean takesAnyBytes) throws IOException {
         if (name.equals(STANDARD_INPUT)) {
-            return value("standard input", standardInput);
+            return value("standard input", standardInput, takesAnyBytes);
         }
         Path path = FileNames.path(name);
         if (Files.isDirectory(path)) {
             throw new IOException(name + " is a folder");
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return value(name, in);
+            return value(name, in, takesAnyBytes);
         } catch (NoSuchFileException e) {
             throw new IOException("there is no file " + name, e);
         } catch (AccessDeniedException e) {
@@ -42,7 +43,7 @@ final class ValueFile {
         }
     }
 
-    private static String value(String name, InputStream in) throws IOException {
+    private static byte[] value(String name, InputStream in, boolean takesAnyBytes) throws IOException {
         byte[] bytes;
         try {
             bytes = in.readNBytes(Limits.VALUE_BYTES_MAX_HIGHEST + 1);
@@ -54,7 +55,7 @@ final class ValueFile {
                     + " bytes, the most that nodes can be set to take as a value");
         }
         try {
-            return TypedText.decode(name, bytes);
+            return takesAnyBytes ? bytes : TypedText.decode(name, bytes).getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -3,12 +3,17 @@ package io.tenure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.google.protobuf.ByteString;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Placement;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.Waits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -237,7 +242,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: say what to do: set, get, status, placement, transfer, shell or help",
+                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, status, placement, transfer, shell or help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",
@@ -355,5 +360,74 @@ class KvTest {
                 .contains("7200,127.0.0.1:7201");
         assertThat(bare("--version")).isZero();
         assertThat(out.toString()).startsWith("tenure ");
+    }
+
+    /** Has every transaction answered so; returns those that come. */
+    private List<TransactionRequest> judge(TransactionReply.Builder verdict) {
+        List<TransactionRequest> asked = new CopyOnWriteArrayList<>();
+        cluster.script = (node, request) -> request.hasTransaction() && asked.add(request.getTransaction())
+                ? ClientReply.newBuilder().setOutcome(Outcome.DONE).setIndex(9).setTransaction(verdict.setSettled(true))
+                : null;
+        return asked;
+    }
+
+    @Test
+    void inATransactionPositionDecidesAndEachStepHasALine() {
+        List<TransactionRequest> asked = judge(TransactionReply.newBuilder()
+                .setHeld(true)
+                .addSteps(StepReply.newBuilder())
+                .addSteps(StepReply.newBuilder().setNumber(-2))
+                .addSteps(StepReply.newBuilder().setChanged(true)));
+        assertThat(kv(
+                        "txn",
+                        "--ask",
+                        "77.4.3",
+                        "if-revision",
+                        "set",
+                        "5",
+                        "set",
+                        "add",
+                        "del",
+                        "add",
+                        "n",
+                        "-3",
+                        "del",
+                        ""))
+                .isZero();
+        assertThat(out).hasToString("OK\n-2\n1\n");
+        assertThat(asked.get(0).toString())
+                .isEqualToIgnoringWhitespace(
+                        "session: 77 birth_index: 4 number: 3 resent: true conditions {key: \"set\" revision: 5}"
+                                + " steps {kind: SET key: \"add\" value: \"del\"} steps {kind: ADD key: \"n\" amount: -3} steps {kind: DELETE}");
+    }
+
+    @Test
+    void aConditionThatDoesNotHoldTellsTheKey() {
+        judge(TransactionReply.newBuilder()
+                .setFailedKey(KeyVersion.newBuilder().setRevision(7).setValue(ByteString.copyFromUtf8("sam"))));
+        assertThat(kv("set", "lock", "drake", "--if-absent")).isEqualTo(4);
+        assertThat(out).hasToString("");
+        assertThat(err).hasToString("kv: did not hold: 'lock' has revision 7 and value 'sam'\n");
+        assertThat(kv("delete", "--hex", "ff", "--if-value", "00", "-o", "json"))
+                .isEqualTo(4);
+        assertThat(out.toString())
+                .contains(
+                        "\"conflict\":{\"position\":0,\"key\":\"ff\",\"found\":true,\"value\":\"73616d\",\"revision\":7}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "add n 1.5, no whole number",
+        "mset a 1 b, is missing",
+        "txn set a, too early",
+        "txn put a 1, no step",
+        "txn get a if-absent b, follows a step",
+        "delete --hex f, not hex",
+        "add n --ask 7, no name of a write"
+    })
+    void wordsThatAreNoWriteAreRefusedBeforeAnythingIsSent(String words, String message) {
+        assertThat(kv(words.split(" "))).isEqualTo(1);
+        assertThat(err.toString()).contains(message).hasLineCount(1);
+        assertThat(cluster.requests).hasValue(0);
     }
 }

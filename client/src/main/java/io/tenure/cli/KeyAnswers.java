@@ -1,0 +1,164 @@
+package io.tenure.cli;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.Kv.Format;
+import io.tenure.client.Conflict;
+import io.tenure.client.StepResult;
+import io.tenure.client.Versioned;
+import io.tenure.client.WriteResult;
+import io.tenure.protocol.OneLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Prints what came of transactions, and keys with their revisions. As text each result is a line; JSON is one object on one line. */
+record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
+    private static final int QUOTED_CHARS_MAX = 200;
+
+    /** With {@code tellsSteps} there is a line of text for each step, else one for all. */
+    void print(TypedTransaction typed, WriteResult result, boolean tellsSteps) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> write(json, typed, result));
+        } else if (!result.held()) {
+            err.println("kv: did not hold: "
+                    + result.conflict()
+                            .map(conflict -> explain(typed, conflict))
+                            .orElse("nothing was changed; why is no longer known"));
+        } else if (!tellsSteps || typed.named.isEmpty()) {
+            out.println("OK");
+        } else if (result.steps().isEmpty()) {
+            err.println("kv: done" + (result.changed() ? " at revision " + result.revision() : "")
+                    + "; the first answer got lost, and the results are no longer known");
+        } else {
+            for (int i = 0; i < typed.named.size(); i++) {
+                out.println(line(typed.named.get(i), result.steps().get(i)));
+            }
+        }
+    }
+
+    void print(String key, Versioned found) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> write(json, key, found));
+        } else {
+            out.println(line(key, found));
+        }
+    }
+
+    void print(List<String> keys, List<Versioned> found) {
+        if (format == Format.TEXT) {
+            for (int i = 0; i < keys.size(); i++) {
+                print(keys.get(i), found.get(i));
+            }
+            return;
+        }
+        Answers.printJson(out, json -> {
+            json.writeArrayFieldStart("keys");
+            for (int i = 0; i < keys.size(); i++) {
+                json.writeStartObject();
+                write(json, keys.get(i), found.get(i));
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private String line(TypedTransaction.Named step, StepResult result) {
+        return switch (step.verb()) {
+            case "get" -> line(step.key(), result.previous().orElseThrow());
+            case "delete" -> result.changed() ? "1" : "0";
+            case "add", "append" -> Long.toString(result.number());
+            default -> "OK";
+        };
+    }
+
+    private String line(String key, Versioned found) {
+        byte[] bytes = found.bytes().orElse(new byte[0]);
+        Optional<String> printed = spelling.printed(bytes);
+        if (printed.isEmpty()) {
+            err.println("kv: the value of " + quote(key) + " is not UTF-8, and is printed as hex digits");
+        }
+        return printed.orElseGet(() -> HexFormat.of().formatHex(bytes));
+    }
+
+    private String explain(TypedTransaction typed, Conflict conflict) {
+        Versioned found = conflict.found();
+        String state = found.bytes()
+                .map(bytes -> " has revision " + found.revision() + " and "
+                        + spelling.printed(bytes)
+                                .map(value -> "value " + quote(value))
+                                .orElse("a value that is not UTF-8"))
+                .orElse(" is absent");
+        boolean isOfSum = conflict.position() >= typed.conditionKeys.size();
+        return (isOfSum ? "the sum would be no whole number of 64 bits; " : "") + quote(keyOf(typed, conflict)) + state;
+    }
+
+    private static String keyOf(TypedTransaction typed, Conflict conflict) {
+        int step = conflict.position() - typed.conditionKeys.size();
+        return step < 0
+                ? typed.conditionKeys.get(conflict.position())
+                : typed.named.get(step).key();
+    }
+
+    private static String quote(String text) {
+        return "'" + OneLine.of(text, QUOTED_CHARS_MAX) + "'";
+    }
+
+    private void write(JsonGenerator json, TypedTransaction typed, WriteResult result) throws IOException {
+        if (typed.named.size() == 1) {
+            json.writeStringField("key", typed.named.get(0).key());
+        }
+        json.writeStringField("outcome", result.held() ? "done" : "did not hold");
+        json.writeNumberField("node", result.node());
+        json.writeNumberField("term", result.term());
+        json.writeNumberField("index", result.index());
+        json.writeBooleanField("changed", result.changed());
+        if (result.changed()) {
+            json.writeNumberField("revision", result.revision());
+        }
+        if (result.conflict().isPresent()) {
+            Conflict conflict = result.conflict().get();
+            json.writeObjectFieldStart("conflict");
+            json.writeNumberField("position", conflict.position());
+            write(json, keyOf(typed, conflict), conflict.found());
+            json.writeEndObject();
+        }
+        json.writeArrayFieldStart("results");
+        for (int i = 0; i < result.steps().size(); i++) {
+            json.writeStartObject();
+            write(json, typed.named.get(i), result.steps().get(i));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void write(JsonGenerator json, TypedTransaction.Named step, StepResult result) throws IOException {
+        if (result.previous().isPresent()) {
+            write(json, step.key(), result.previous().get());
+            return;
+        }
+        json.writeStringField("key", step.key());
+        json.writeNumberField("revision", result.revision());
+        switch (step.verb()) {
+            case "delete" -> json.writeBooleanField("deleted", result.changed());
+            case "add" -> json.writeNumberField("sum", result.number());
+            case "append" -> json.writeNumberField("length", result.number());
+            default -> {}
+        }
+    }
+
+    private void write(JsonGenerator json, String key, Versioned found) throws IOException {
+        Optional<String> printed = found.bytes().flatMap(spelling::printed);
+        json.writeStringField("key", key);
+        json.writeBooleanField("found", found.isPresent());
+        json.writeStringField("value", printed.orElse(null));
+        if (found.isPresent() && printed.isEmpty()) {
+            json.writeStringField(
+                    "valueHex", HexFormat.of().formatHex(found.bytes().orElseThrow()));
+        }
+        if (found.revision() != Versioned.NO_REVISION) {
+            json.writeNumberField("revision", found.revision());
+        }
+    }
+}
