@@ -1,5 +1,6 @@
 package io.tenure.bench.failover;
 
+import io.tenure.bench.process.LogLine;
 import io.tenure.bench.process.LogText;
 import io.tenure.history.History;
 import io.tenure.history.Operation;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Holds a history of unique values against a log of plain words: each acknowledged write stands there once, no write
@@ -22,8 +24,13 @@ final class Audit {
 
     /** What is wrong, a sentence each; empty if nothing is. */
     static List<String> of(History history, LogText log) {
+        return of(history, log, key -> false);
+    }
+
+    /** The same, but for keys that are judged elsewhere. */
+    static List<String> of(History history, LogText log, Predicate<String> otherKeys) {
         Audit audit = new Audit();
-        Map<String, List<Integer>> places = audit.places(log);
+        Map<String, List<Integer>> places = audit.places(log, otherKeys);
         for (Operation operation : history.operations()) {
             if (operation.kind() == Operation.Kind.WRITE) {
                 audit.judge(operation, places.remove(operation.key() + " " + operation.value()));
@@ -37,10 +44,11 @@ final class Audit {
         return audit.problems;
     }
 
-    private Map<String, List<Integer>> places(LogText log) {
+    private Map<String, List<Integer>> places(LogText log, Predicate<String> otherKeys) {
         Map<String, List<Integer>> places = new HashMap<>();
         long lastTerm = -1;
         int number = 0;
+        boolean isSwitched = false;
         for (String line : log.lines()) {
             number++;
             String[] words = line.split(" ", -1);
@@ -49,11 +57,22 @@ final class Audit {
                 complain("line " + number + " is of term " + term + " after one of " + lastTerm);
             }
             lastTerm = term;
-            if (words.length == 4 && words[0].equals("SET")) {
-                places.computeIfAbsent(words[1] + " " + words[2], write -> new ArrayList<>())
-                        .add(number);
-            } else if (!line.equals("NO-OP " + term)) {
+            LogLine parsed = LogLine.parse(line).orElse(null);
+            if (parsed == null || (parsed.needsSwitch() && !isSwitched)) {
                 complain("line " + number + " is neither a write nor a NO-OP: " + line);
+                continue;
+            }
+            isSwitched |= parsed.isSwitch();
+            for (LogLine.Effect effect : parsed.effects()) {
+                if (otherKeys.test(effect.key())) {
+                    continue;
+                }
+                if (effect.value() == null) {
+                    complain("line " + number + " holds DEL " + effect.key() + ", which nobody wrote");
+                } else {
+                    places.computeIfAbsent(effect.key() + " " + effect.value(), write -> new ArrayList<>())
+                            .add(number);
+                }
             }
         }
         return places;

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** What clients were told, held against what stands on the disks of a cluster at rest. */
 public final class Judgement {
@@ -27,6 +29,23 @@ public final class Judgement {
      */
     public static List<String> problems(ProcessCluster cluster, LogArchive archive, History history, Duration patience)
             throws IOException, InterruptedException {
+        return problems(cluster, archive, history, patience, key -> false, log -> List.of());
+    }
+
+    /**
+     * The same where more was written than the history holds.
+     *
+     * @param otherKeys those that the history knows nothing of
+     * @param otherCheck tells what is wrong with them in the whole log
+     */
+    public static List<String> problems(
+            ProcessCluster cluster,
+            LogArchive archive,
+            History history,
+            Duration patience,
+            Predicate<String> otherKeys,
+            Function<LogText, List<String>> otherCheck)
+            throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         try {
             cluster.awaitEqual(patience);
@@ -34,7 +53,8 @@ public final class Judgement {
             problems.add(e.getMessage());
         }
         LogText log = archive.whole(problems);
-        problems.addAll(Audit.of(history, log));
+        problems.addAll(Audit.of(history, log, otherKeys));
+        problems.addAll(otherCheck.apply(log));
         List<String> lines = log.lines();
         for (int id : cluster.ids()) {
             Optional<SnapshotText> snapshot = cluster.snapshot(id);

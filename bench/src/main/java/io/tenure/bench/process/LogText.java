@@ -101,7 +101,7 @@ public record LogText(long firstIndex, String text) {
         return firstIndex - 1 + text.chars().filter(c -> c == '\n').count();
     }
 
-    /** The lines that are writes: {@code SET <key> <value> <term>}. */
+    /** The lines that set one key; {@link LogLine} reads writes of every kind. */
     public List<String> sets() {
         return lines().stream().filter(line -> line.startsWith("SET ")).toList();
     }

@@ -62,6 +62,22 @@ final class AuditTest {
     }
 
     @Test
+    void linesBehindTheSwitch() {
+        LogText log = log(
+                "FORMAT 2 0",
+                "TXN SET x UNTIL UNTIL 9 DEL x SET k1 c1-1 0",
+                "EXPIRE x 0 0",
+                "DEL k1 0",
+                "TXN SET x 0",
+                "DEL x DEL x 0");
+        assertThat(Audit.of(History.of(DONE), log, "x"::equals))
+                .containsExactly(
+                        "line 4 holds DEL k1, which nobody wrote",
+                        "line 5 is neither a write nor a NO-OP: TXN SET x 0",
+                        "line 6 is neither a write nor a NO-OP: DEL x DEL x 0");
+    }
+
+    @Test
     void complaintsAreBounded() {
         String[] lines = new String[100];
         for (int i = 0; i < lines.length; i++) {

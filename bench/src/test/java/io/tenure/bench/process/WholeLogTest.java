@@ -2,8 +2,12 @@ package io.tenure.bench.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class WholeLogTest {
     private final WholeLog whole = new WholeLog();
@@ -62,5 +66,19 @@ final class WholeLogTest {
                 .isEqualTo("it holds [b], which nobody had written by entry 2");
         assertThat(new SnapshotText(5, java.util.Map.of()).difference(log))
                 .isEqualTo("it is of entry 5, and the log has 4");
+    }
+
+    @Test
+    void aSnapshotBehindTheSwitchHasRevisions(@TempDir Path folder) throws IOException {
+        Files.writeString(
+                folder.resolve("snapshot.txt"),
+                "tenure-snapshot 2\nswitchIndex 3\nlast 4 0\nSET a 1 3\nSET c 2 UNTIL 9 4\n");
+        SnapshotText snapshot = SnapshotText.read(folder);
+        assertThat(snapshot.difference(List.of("SET a 1 0", "SET b 1 0", "FORMAT 2 0", "TXN DEL b SET c 2 UNTIL 9 0")))
+                .isNull();
+        assertThat(snapshot.difference(List.of("SET a 1 0", "SET c 2 0", "FORMAT 2 0", "EXPIRE c 9 0")))
+                .isEqualTo("c has revision 4 instead of 3 at entry 4");
+        assertThat(snapshot.difference(List.of("SET a 1 0", "FORMAT 2 0", "NO-OP 0", "SET c 2 UNTIL 9 0")))
+                .isEqualTo("its switch is entry 3 instead of 2");
     }
 }

@@ -1,0 +1,60 @@
+package io.tenure.bench.process;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A line of a log, taken apart by its published grammar and not by the node's parser, which is under test. Words keep their escapes.
+ *
+ * @param effects on values, in their order; a new deadline is none
+ * @param isSwitch whether it is the switch of formats
+ * @param needsSwitch whether it may stand only behind that
+ */
+public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitch) {
+    /**
+     * What a key becomes.
+     *
+     * @param value null if it is deleted
+     */
+    public record Effect(String key, String value) {}
+
+    /** Empty if the grammar has no such line. */
+    public static Optional<LogLine> parse(String line) {
+        String[] words = line.split(" ", -1);
+        int termAt = words.length - 1;
+        boolean isSwitch = termAt == 2 && line.startsWith("FORMAT 2 ");
+        if (isSwitch || (termAt == 1 && words[0].equals("NO-OP"))) {
+            return Optional.of(new LogLine(List.of(), isSwitch, false));
+        }
+        boolean isTransaction = words[0].equals("TXN");
+        List<Effect> effects = new ArrayList<>();
+        int at = isTransaction ? 1 : 0;
+        do {
+            int length = at < termAt ? wordsOfOperation(words, at) : 0;
+            if (length == 0 || at + length > termAt) {
+                return Optional.empty();
+            }
+            if (!words[at].equals("EXPIRE")) {
+                effects.add(new Effect(words[at + 1], words[at].equals("SET") ? words[at + 2] : null));
+            }
+            at += length;
+        } while (isTransaction && at < termAt);
+        boolean isPlainSet = termAt == 3 && words[0].equals("SET");
+        return at == termAt ? Optional.of(new LogLine(effects, false, !isPlainSet)) : Optional.empty();
+    }
+
+    private static int wordsOfOperation(String[] words, int at) {
+        return switch (words[at]) {
+            case "SET" -> at + 3 < words.length && words[at + 3].equals("UNTIL") ? 5 : 3;
+            case "EXPIRE" -> 3;
+            case "DEL" -> 2;
+            default -> 0;
+        };
+    }
+
+    /** Those of a line; none if the grammar has no such line. */
+    public static List<Effect> effectsOf(String line) {
+        return parse(line).map(LogLine::effects).orElse(List.of());
+    }
+}
