@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             BenchmarksCompareCommand.class,
             FailoverCommand.class,
             ChaosCommand.class,
+            TransactionsCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
             DeadFollowerCommand.class,
