@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Injects one fault after the other into a cluster of processes of its own, under load, and judges what clients and logs
-# tell of it.
+# tell of it. The load is SET and GET, a counter, a lock, transactions, deletes and compare-and-set; with --plain the first two.
 #
 #   bench/chaos.sh --minutes M [--nodes N] [--seed S]   10 minutes, 3 nodes and a random seed unless told otherwise
 #   bench/chaos.sh --help                               everything else: which faults, clients, pace, keys

@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
                     + " kills, stops, restarts, cut and slow links, damaged files, full disks. Then checks that clients"
                     + " were told nothing but the truth: the history is linearizable, each acknowledged write is in the"
                     + " log, none twice, all logs are equal.",
+            "The loads of the command transactions run beside SET and GET, and are judged, too.",
             "Full disks are small file systems, one for each node, where root may mount them (Linux); else quotas.",
             "Exit code 1 if anything is not as it should be, and the data then stays; 2 if it could not run."
         },
@@ -69,6 +70,9 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Option(names = "--cold-keys", paramLabel = "N", description = "keys of the other half (${DEFAULT-VALUE})")
     private int coldKeys = 5000;
+
+    @Option(names = "--plain", description = "SET and GET alone, so that the cluster never switches formats")
+    private boolean plain;
 
     @Option(names = "--history", paramLabel = "FILE", description = "keep the history")
     private Path historyFile;
@@ -128,7 +132,8 @@ final class ChaosCommand implements Callable<Integer> {
                 clients,
                 rate,
                 hotKeys,
-                coldKeys);
+                coldKeys,
+                !plain);
     }
 
     private int report(Chaos.Result result, Path folder) throws IOException {

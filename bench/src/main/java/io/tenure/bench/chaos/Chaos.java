@@ -6,10 +6,12 @@ import io.tenure.bench.LoadPlan;
 import io.tenure.bench.Target;
 import io.tenure.bench.TenureTarget;
 import io.tenure.bench.Workload;
-import io.tenure.bench.failover.Judgement;
 import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.transactions.MixedLoad;
+import io.tenure.client.ClientOptions;
 import io.tenure.history.History;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +33,8 @@ public final class Chaos {
     private static final long AROUND_MIN = 100;
 
     private static final int OUTSTANDING_OF_CLIENT = 4;
+    /** Makes about 400 requests a second. */
+    private static final Duration MIXED_PAUSE = Duration.ofMillis(150);
 
     private final ChaosPlan plan;
     private final Arena arena;
@@ -80,12 +84,13 @@ public final class Chaos {
      */
     public static Result run(ChaosPlan plan, ChaosCluster cluster, Consumer<String> progress)
             throws IOException, InterruptedException {
-        try (LogArchive archive = new LogArchive(cluster.processes())) {
-            return new Chaos(plan, cluster, archive, progress).run();
+        try (LogArchive archive = new LogArchive(cluster.processes());
+                MixedLoad mixed = new MixedLoad(cluster.processes(), MIXED_PAUSE, Arena.PATIENCE)) {
+            return new Chaos(plan, cluster, archive, progress).run(mixed);
         }
     }
 
-    private Result run() throws IOException, InterruptedException {
+    private Result run(MixedLoad mixed) throws IOException, InterruptedException {
         arena.cluster().awaitLeader(Arena.PATIENCE);
         List<TenureTarget> targets = new ArrayList<>();
         List<Load> loads = new ArrayList<>();
@@ -100,7 +105,15 @@ public final class Chaos {
             loads.add(load(Workload.MIXED, COLD_KEY_PREFIX, plan.coldKeys(), plan.clients() - hot, targets));
             loads.forEach(Load::start);
             arena.awaitServed(EACH_BETWEEN);
+            if (plan.mixed()) {
+                // Only now, so that there are keys from before the switch of formats.
+                mixed.start(ClientOptions.of(arena.cluster().addresses()));
+            }
             injectAll();
+            if (plan.mixed()) {
+                mixed.stop();
+                mixed.summary().forEach(progress);
+            }
             for (Load load : loads) {
                 if (!load.stop(Arena.PATIENCE)) {
                     violations.add("operations without outcome after " + Arena.PATIENCE.toSeconds() + " s");
@@ -114,7 +127,7 @@ public final class Chaos {
             targets.forEach(Target::close);
         }
         History history = arena.tally().history();
-        violations.addAll(Judgement.problems(arena.cluster(), arena.archive(), history, Arena.PATIENCE));
+        violations.addAll(mixed.problems(arena.archive(), history));
         return new Result(
                 table,
                 history,

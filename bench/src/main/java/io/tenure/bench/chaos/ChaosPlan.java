@@ -14,6 +14,7 @@ import java.util.List;
  * @param opsPerSecond pace of the load, of all clients together
  * @param hotKeys few keys that half of the clients share
  * @param coldKeys many keys for the others
+ * @param mixed whether counters, locks, transactions and deletes run beside SET and GET
  */
 public record ChaosPlan(
         Duration time,
@@ -23,7 +24,8 @@ public record ChaosPlan(
         int clients,
         double opsPerSecond,
         int hotKeys,
-        int coldKeys) {
+        int coldKeys,
+        boolean mixed) {
     /** Keeps a copy of the list. */
     public ChaosPlan {
         faults = List.copyOf(faults);

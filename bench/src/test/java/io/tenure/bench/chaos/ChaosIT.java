@@ -32,7 +32,8 @@ final class ChaosIT {
                 folder,
                 List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
                 JvmOptions.SMALL);
-        ChaosPlan plan = new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000);
+        ChaosPlan plan =
+                new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false)) {
             chaos.processes().startAll();
             Chaos.Result result = Chaos.run(plan, chaos, line -> {});
