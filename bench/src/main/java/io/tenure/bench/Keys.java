@@ -25,10 +25,10 @@ final class Keys {
         return number < names.length ? names[number] : make(number);
     }
 
-    /** The next key to ask for. */
-    String pick() {
+    /** The number of the next key to ask for. */
+    int pick() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        return name(zipf == null ? random.nextInt(plan.keys()) : zipf.pick(random.nextDouble()));
+        return zipf == null ? random.nextInt(plan.keys()) : zipf.pick(random.nextDouble());
     }
 
     private String make(int number) {

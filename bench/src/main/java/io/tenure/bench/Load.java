@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -30,6 +31,9 @@ public final class Load {
 
     private final LoadPlan plan;
     private final Keys keys;
+    /** Of compare-and-set: what was last heard of each key. */
+    private final AtomicLongArray revisions;
+
     private final List<Client> clients = new ArrayList<>();
     private final Latencies latencies;
     private final Consumer<Operation> history;
@@ -37,6 +41,7 @@ public final class Load {
             CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS);
 
     private final LongAdder done = new LongAdder();
+    private final LongAdder conflicts = new LongAdder();
     private final LongAdder errors = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final LongAdder heldUp = new LongAdder();
@@ -79,6 +84,7 @@ public final class Load {
             Consumer<Operation> history) {
         this.plan = plan;
         this.keys = new Keys(plan);
+        this.revisions = new AtomicLongArray(plan.workload() == Workload.CAS ? plan.keys() : 0);
         this.latencies = latencies;
         this.history = history;
         for (Target target : targets) {
@@ -87,6 +93,22 @@ public final class Load {
         }
         permits = new Semaphore(plan.outstanding());
         slotsAtWork = new CountDownLatch(plan.isOpenLoop() ? 0 : plan.outstanding());
+    }
+
+    /**
+     * Before a load of compare-and-set, tries each key once; else does nothing. Without it a slow store would spend its whole window on
+     * first conflicts.
+     *
+     * @throws CompletionException with the first failure
+     */
+    public void learnRevisions() throws InterruptedException {
+        Preload.each(
+                revisions.length(),
+                number -> {
+                    Client client = clients.get(number % clients.size());
+                    return compareAndSet(client.target, number, keys.name(number), client.values.next());
+                },
+                invokeNanos -> {});
     }
 
     /** Begins. */
@@ -124,6 +146,11 @@ public final class Load {
     /** Operations that succeeded, since the start. */
     public long done() {
         return done.sum();
+    }
+
+    /** Writes that did not hold, since the start: neither done nor errors. */
+    public long conflicts() {
+        return conflicts.sum();
     }
 
     /** Operations that are certainly not done, since the start. */
@@ -222,12 +249,18 @@ public final class Load {
     }
 
     private void issue(Client client, long intended, Consumer<Boolean> ended) {
-        String key = keys.pick();
+        int number = keys.pick();
+        String key = keys.name(number);
         boolean write = plan.workload().isWrite(ThreadLocalRandom.current().nextDouble());
         String written = write ? client.values.next() : null;
         long invoke = System.nanoTime();
-        CompletableFuture<?> future = ask(client.target, key, written);
+        CompletableFuture<?> future = ask(client.target, number, key, written);
         var unused = future.whenComplete((answer, error) -> {
+            if (answer instanceof Target.Judged judged && !judged.held()) {
+                conflicts.increment();
+                ended.accept(true); // No reason to pause.
+                return;
+            }
             long returned = System.nanoTime();
             Operation.Outcome outcome = outcome(client.target, error);
             if (outcome == Operation.Outcome.OK) {
@@ -246,12 +279,23 @@ public final class Load {
     }
 
     /** Writes, or reads if there is nothing to write. A client that throws instead must not end the slot that it is asked by. */
-    private static CompletableFuture<?> ask(Target target, String key, String written) {
+    private CompletableFuture<?> ask(Target target, int number, String key, String written) {
         try {
-            return written != null ? target.set(key, written) : target.get(key);
+            return switch (plan.workload()) {
+                case CAS -> compareAndSet(target, number, key, written);
+                case ADD -> target.increment(key);
+                case SET, GET, MIXED, MOSTLY_GET -> written != null ? target.set(key, written) : target.get(key);
+            };
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private CompletableFuture<Target.Judged> compareAndSet(Target target, int number, String key, String value) {
+        return target.compareAndSet(key, revisions.get(number), value).thenApply(judged -> {
+            revisions.set(number, judged.revision());
+            return judged;
+        });
     }
 
     private Operation.Outcome outcome(Target target, Throwable error) {

@@ -39,7 +39,8 @@ final class LoadCommand implements Callable<Integer> {
 
     @Option(
             names = "--workload",
-            description = "set, get, mixed: half and half, or mostly_get: 95 %% reads (${DEFAULT-VALUE})")
+            description = "set, get, mixed: half and half, mostly_get: 95 %% reads, cas: compare-and-set by revision,"
+                    + " of which those count that held, or add: 1 to a counter (${DEFAULT-VALUE})")
     private Workload workload = Workload.MIXED;
 
     @Option(
@@ -119,6 +120,12 @@ final class LoadCommand implements Callable<Integer> {
             throw usage(
                     "--history is judged by what linearizable reads may find, and --read " + reads + " may find less");
         }
+        if (history != null && (workload == Workload.CAS || workload == Workload.ADD)) {
+            throw usage("--history records set and get alone; the command transactions judges the others");
+        }
+        if (isPreloaded && workload == Workload.ADD) {
+            throw usage("--preload would write values that are no numbers");
+        }
         List<TenureTarget> targets = new ArrayList<>();
         try (HistoryWriter recorded = history == null ? null : new HistoryWriter(history)) {
             for (int i = 0; i < clients; i++) {
@@ -158,8 +165,10 @@ final class LoadCommand implements Callable<Integer> {
         boolean isRecorded = history != null;
         int bytes = valueBytes != null ? valueBytes : isRecorded ? 0 : VALUE_BYTES_DEFAULT;
         // Keys of a history are its own: what an earlier run left there would look like a read of the never written.
-        String prefix =
-                isRecorded ? "h" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-k" : "k";
+        // So are counters: other loads leave values that are no numbers.
+        String prefix = isRecorded
+                ? "h" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-k"
+                : workload == Workload.ADD ? "n" : "k";
         try {
             return new LoadPlan(
                     workload, outstanding, rate, keys, keyDistribution, prefix, keyBytes, bytes, isRecorded);

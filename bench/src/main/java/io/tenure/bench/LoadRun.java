@@ -50,6 +50,7 @@ public final class LoadRun {
     public LoadReport run(double warmupSeconds, double seconds) throws IOException, InterruptedException {
         Consumer<Operation> sink = history == null ? operation -> {} : history::add;
         load = new Load(plan, targets, latencies, sink);
+        load.learnRevisions();
         load.start();
         pass("warm-up", warmupSeconds);
         latencies.open();
@@ -83,9 +84,16 @@ public final class LoadRun {
         return load.firstError();
     }
 
-    /** What kept an open loop from its pace, a line each; after the run. */
+    /** What kept an open loop from its pace, and writes from counting, a line each; after the run. */
     List<String> reproaches() {
         List<String> reproaches = new ArrayList<>();
+        if (load.conflicts() > 0) {
+            reproaches.add(String.format(
+                    Locale.ROOT,
+                    "%,d writes did not hold, and do not count; %,d did, warm-up included",
+                    load.conflicts(),
+                    load.done()));
+        }
         if (load.heldUp() > 0) {
             reproaches.add(String.format(
                     Locale.ROOT,

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /** Gives each key of a plan a value, so that reads find something. */
@@ -26,12 +27,18 @@ public final class Preload {
     static void run(LoadPlan plan, List<? extends Target> targets, LongConsumer ended) throws InterruptedException {
         Keys keys = new Keys(plan);
         Values values = new Values("preload", plan);
+        each(plan.keys(), i -> targets.get(i % targets.size()).set(keys.name(i), values.next()), ended);
+    }
+
+    /** The same for any writes, one for each number below {@code count}. */
+    static void each(int count, IntFunction<CompletableFuture<?>> write, LongConsumer ended)
+            throws InterruptedException {
         Semaphore permits = new Semaphore(OUTSTANDING);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        for (int i = 0; i < plan.keys() && failure.get() == null; i++) {
+        for (int i = 0; i < count && failure.get() == null; i++) {
             permits.acquire();
             long invokeNanos = System.nanoTime();
-            CompletableFuture<?> written = targets.get(i % targets.size()).set(keys.name(i), values.next());
+            CompletableFuture<?> written = write.apply(i);
             var unused = written.whenComplete((answer, error) -> {
                 if (error != null) {
                     failure.compareAndSet(null, error);

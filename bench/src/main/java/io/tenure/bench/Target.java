@@ -20,6 +20,23 @@ public interface Target extends AutoCloseable {
     /** Reads; completes with null if the key is absent. */
     CompletableFuture<String> get(String key);
 
+    /**
+     * What came of a write that need not hold.
+     *
+     * @param revision of the key now, as far as the answer tells; 0 if it is absent
+     */
+    record Judged(boolean held, long revision) {}
+
+    /** Writes if the key has this revision, which is 0 if it is absent. Not every store can. */
+    default CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no compare-and-set"));
+    }
+
+    /** Adds 1 to a counter; does not hold if the value is no number. Not every store can. */
+    default CompletableFuture<Judged> increment(String key) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this store has no counters"));
+    }
+
     /** What an exception out of a future of this target means. */
     Failure failure(Throwable error);
 

@@ -1,11 +1,13 @@
 package io.tenure.bench;
 
 import io.tenure.client.ClientOptions;
+import io.tenure.client.Condition;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.client.WriteResult;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster of ours, through the SDK as everybody uses it. */
@@ -41,6 +43,27 @@ public final class TenureTarget implements Target {
     @Override
     public CompletableFuture<String> get(String key) {
         return client.readAsync(key, reads).thenApply(result -> result.value().orElse(null));
+    }
+
+    @Override
+    public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+        return client.setAsync(key, value, Condition.hasRevision(key, revision)).thenApply(TenureTarget::judged);
+    }
+
+    @Override
+    public CompletableFuture<Judged> increment(String key) {
+        return client.addAsync(key, 1).thenApply(TenureTarget::judged);
+    }
+
+    private static Judged judged(WriteResult result) {
+        return new Judged(
+                result.held(),
+                result.conflict().isPresent() ? result.conflict().get().found().revision() : result.revision());
+    }
+
+    /** Deletes; completes with whether there was something. */
+    CompletableFuture<Boolean> delete(String key) {
+        return client.deleteAsync(key).thenApply(WriteResult::changed);
     }
 
     @Override

@@ -9,7 +9,11 @@ public enum Workload {
     /** As many reads as writes, in random order. */
     MIXED(0.5),
     /** 95 reads to 5 writes, as workload B of YCSB has it. */
-    MOSTLY_GET(0.05);
+    MOSTLY_GET(0.05),
+    /** Compare-and-set by the revision last heard of; only those that held count. */
+    CAS(1.0),
+    /** Additions of 1 to counters. */
+    ADD(1.0);
 
     private final double writes;
 

@@ -23,7 +23,7 @@ final class BenchTest {
                 "                              | bench.jar: which command?",
                 "frobnicate                    | bench.jar: Unmatched argument at index 0: 'frobnicate'",
                 "load --workload put           | load: Invalid value for option '--workload': expected one of [SET, GET,"
-                        + " MIXED, MOSTLY_GET] (case-insensitive) but was 'put'",
+                        + " MIXED, MOSTLY_GET, CAS, ADD] (case-insensitive) but was 'put'",
                 "load --outstanding 0          | load: --clients is 1; at least 1 and at most --outstanding (0)",
                 "load --outstanding 2 --clients 3 | load: --clients is 3; at least 1 and at most --outstanding (2)",
                 "load --seconds 0              | load: --seconds must be greater than 0, and --warmup not negative",
@@ -32,6 +32,9 @@ final class BenchTest {
                 "load --value-size -1          | load: key size, value size and rate must not be negative",
                 "load --keys 0                 | load: outstanding and keys must be at least 1",
                 "load --preload --history h    | load: --preload would write what --history does not record",
+                "load --workload add --preload | load: --preload would write values that are no numbers",
+                "load --workload cas --history h | load: --history records set and get alone; the command transactions"
+                        + " judges the others",
                 "load --cluster nowhere        | load: \"nowhere\" has no port; write host:port",
                 "load --key-size -1            | load: key size, value size and rate must not be negative",
                 "load --key-distribution hot   | load: Invalid value for option '--key-distribution': expected one of"

@@ -48,7 +48,7 @@ final class KeysTest {
         Map<String, Integer> counts = new HashMap<>();
         int throwsOfDice = 200_000;
         for (int i = 0; i < throwsOfDice; i++) {
-            counts.merge(keys.pick(), 1, Integer::sum);
+            counts.merge(keys.name(keys.pick()), 1, Integer::sum);
         }
         assertThat(counts.get("k0") / (double) counts.get("k9"))
                 .isCloseTo(Math.pow(10, Zipf.EXPONENT), Offset.offset(2.0));
