@@ -48,6 +48,11 @@ final class DriveCommand implements Callable<Integer> {
         }
 
         @Override
+        public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+            return target.compareAndSet(key, revision, value);
+        }
+
+        @Override
         public Failure failure(Throwable error) {
             return target.failure(error);
         }

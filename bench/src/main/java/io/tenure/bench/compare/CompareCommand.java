@@ -59,7 +59,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "W1, W64, W1024, R1, R64, FAILOVER (all)")
+            description = "W1, W64, W1024, R1, R64, C64, C1024, FAILOVER (all)")
     private List<Line> lines = List.of(Line.values());
 
     @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")

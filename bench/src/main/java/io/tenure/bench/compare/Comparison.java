@@ -1,6 +1,7 @@
 package io.tenure.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tenure.bench.Workload;
 import io.tenure.bench.floor.Forces;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.Folders;
@@ -48,9 +49,8 @@ final class Comparison {
     /** Does all of it. */
     Results run() throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(plan.systems());
-        if (plan.lines().stream().anyMatch(Line::isLoad)) {
-            names.add(0, Systems.ECHO);
-        }
+        names.add(0, Systems.ECHO);
+        names.removeIf(name -> plan.lines().stream().noneMatch(line -> Systems.runs(name, line)));
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int writers : new int[] {1, 3}) {
                 Forces forces = Forces.measure(plan.folder(), writers, FORCE_SECONDS);
@@ -100,7 +100,7 @@ final class Comparison {
                 throw new IOException("did not come to work: " + e.getMessage() + "; " + contestant.lastWords(), e);
             }
             for (Line line : plan.lines()) {
-                if (name.equals(Systems.ECHO) && !line.isLoad()) {
+                if (!Systems.runs(name, line)) {
                     continue;
                 }
                 try {
@@ -125,7 +125,9 @@ final class Comparison {
             throws IOException, InterruptedException {
         String order = "load " + line.workload() + " " + line.outstanding() + " " + plan.warmupSeconds() + " "
                 + plan.seconds();
-        Duration patience = ORDER_PATIENCE.plusMillis((long) (1000 * (plan.warmupSeconds() + plan.seconds())));
+        // Compare-and-set first tries every key.
+        Duration beside = line.workload() == Workload.CAS ? PRELOAD_PATIENCE : ORDER_PATIENCE;
+        Duration patience = beside.plusMillis((long) (1000 * (plan.warmupSeconds() + plan.seconds())));
         try (NodeMeter meter = new NodeMeter(contestant)) {
             JsonNode answer = driver.order(order, patience, event -> {
                 if (event.equals("open")) {

@@ -25,7 +25,7 @@ import org.HdrHistogram.Histogram;
 /**
  * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
  * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS},
- * {@code load SET|GET OUTSTANDING WARMUP SECONDS}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
+ * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
  * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
  * measured window does. The end of input ends it. One thread.
  */
@@ -159,6 +159,7 @@ public final class Driver {
     private ObjectNode load(LoadPlan plan, double warmupSeconds, double seconds) throws InterruptedException {
         Latencies latencies = new Latencies();
         Load load = new Load(plan, List.of(contender), latencies, operation -> {});
+        load.learnRevisions();
         load.start();
         Await.pause(Duration.ofNanos((long) (warmupSeconds * 1e9)));
         long doneBefore = load.done();
@@ -200,6 +201,7 @@ public final class Driver {
                 .put("p99_us", all.getValueAtPercentile(99) / 1e3)
                 .put("p999_us", all.getValueAtPercentile(99.9) / 1e3)
                 .put("max_us", all.getMaxValue() / 1e3)
+                .put("conflicts", load.conflicts())
                 .put("errors", load.errors())
                 .put("unknown", load.unknown());
         return withFirstError(answer, load);

@@ -14,6 +14,10 @@ public enum Line {
     R1(Workload.GET, 1),
     /** Linearizable reads, 64 under way. */
     R64(Workload.GET, 64),
+    /** Compare-and-set, 64 under way. */
+    C64(Workload.CAS, 64),
+    /** Compare-and-set, 1,024 under way. */
+    C1024(Workload.CAS, 1024),
     /** The longest gap in a stream of writes when the leader is killed. */
     FAILOVER(Workload.SET, 16);
 

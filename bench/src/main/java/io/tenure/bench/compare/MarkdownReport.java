@@ -37,7 +37,8 @@ final class MarkdownReport {
                         + " which every system starts on empty folders of the same disk, is fully loaded for %s s, and runs all"
                         + " lines; windows of %s"
                         + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 under"
-                        + " way; R1, R64: linearizable GET; %d-byte keys, %,d of them, %d-byte values.",
+                        + " way; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
+                        + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),

@@ -26,6 +26,8 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
             new Row("W64 p99.9, us", Line.W64, "p999_us", 0, false, Floor.NONE),
             new Row("W64 p99 / p50", Line.W64, "p99_by_p50", 1, false, Floor.NONE),
             new Row("W64 p99.9 / p99", Line.W64, "p999_by_p99", 1, false, Floor.NONE),
+            new Row("C1024 compare-and-set/s", Line.C1024, "ops_s", 0, true, Floor.NONE),
+            new Row("C64 compare-and-set/s", Line.C64, "ops_s", 0, true, Floor.NONE),
             new Row("R64 GET/s", Line.R64, "ops_s", 0, true, Floor.ECHO),
             new Row("R1 p50, us", Line.R1, "p50_us", 0, false, Floor.ECHO),
             new Row("R64 p99, us", Line.R64, "p99_us", 0, false, Floor.NONE),

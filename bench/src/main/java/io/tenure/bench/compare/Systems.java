@@ -2,6 +2,7 @@ package io.tenure.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.Workload;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.net.FreePorts;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,9 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
     static final String ECHO = "echo";
     /** All that are compared, in order. */
     static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "zookeeper");
+
+    /** The others are libraries: a compare-and-set there would be our own code. */
+    private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, "etcd", "zookeeper");
 
     private static final int NODES = 3;
     /** More than any system wants for three nodes. */
@@ -159,5 +164,13 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
         List<String> strings = new ArrayList<>();
         array.forEach(element -> strings.add(element.asText()));
         return strings;
+    }
+
+    /** Whether a system has a figure in this line. */
+    static boolean runs(String name, Line line) {
+        if (line.workload() == Workload.CAS) {
+            return WITH_COMPARE_AND_SET.contains(name);
+        }
+        return line.isLoad() || !name.equals(ECHO);
     }
 }

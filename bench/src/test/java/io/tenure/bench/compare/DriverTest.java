@@ -10,12 +10,14 @@ import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,10 @@ final class DriverTest {
     /** Answers from other threads, as clients do. */
     private static final class MapContender implements Contender {
         private final Map<String, String> values = new ConcurrentHashMap<>();
+        private final Map<String, Long> revisions = new HashMap<>();
+        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong conflicts = new AtomicLong();
+        private volatile boolean isContended;
         private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
         @Override
@@ -40,6 +46,23 @@ final class DriverTest {
         @Override
         public CompletableFuture<String> get(String key) {
             return CompletableFuture.supplyAsync(() -> values.get(key), threads);
+        }
+
+        @Override
+        public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+            return CompletableFuture.supplyAsync(() -> judge(key, revision), threads);
+        }
+
+        /** Every key is there from the start. */
+        private synchronized Judged judge(String key, long revision) {
+            long present = revisions.getOrDefault(key, 7L);
+            if (isContended || revision != present) {
+                conflicts.incrementAndGet();
+                return new Judged(false, present);
+            }
+            held.incrementAndGet();
+            revisions.put(key, present + 1);
+            return new Judged(true, present + 1);
         }
 
         @Override
@@ -96,6 +119,20 @@ final class DriverTest {
         List<JsonNode> answers = serve("settle 0.1");
         assertThat(answers).hasSize(1);
         assertThat(answers.get(0).get("ops").asLong()).isGreaterThanOrEqualTo(Line.W1024.outstanding());
+    }
+
+    @Test
+    void revisionsAreLearntFromConflictsBeforeTheWindow() throws Exception {
+        JsonNode report = serve("load CAS 1 0 0.3").get(2);
+        assertThat(map.conflicts).hasValue(Driver.KEYS);
+        assertThat(report.get("conflicts").asLong()).isZero();
+        assertThat(report.get("ops").asLong()).isBetween(1L, map.held.get());
+    }
+
+    @Test
+    void whatDidNotHoldDoesNotCount() throws Exception {
+        map.isContended = true;
+        assertThat(serve("load CAS 1 0 0.1").get(2).get("error").asText()).isEqualTo("no operation succeeded");
     }
 
     @Test

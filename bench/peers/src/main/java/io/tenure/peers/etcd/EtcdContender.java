@@ -4,6 +4,11 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.tenure.bench.compare.Contender;
 import io.tenure.peers.Layout;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +65,24 @@ final class EtcdContender implements Contender {
                 .thenApply(found -> found.getKvs().isEmpty()
                         ? null
                         : found.getKvs().get(0).getValue().toString(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+        ByteSequence name = bytes(key);
+        return store().txn()
+                .If(new Cmp(name, Cmp.Op.EQUAL, CmpTarget.modRevision(revision)))
+                .Then(Op.put(name, bytes(value), PutOption.DEFAULT))
+                .Else(Op.get(name, GetOption.DEFAULT))
+                .commit()
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(answer -> {
+                    if (answer.isSucceeded()) {
+                        return new Judged(true, answer.getHeader().getRevision());
+                    }
+                    var found = answer.getGetResponses().get(0).getKvs();
+                    return new Judged(false, found.isEmpty() ? 0 : found.get(0).getModRevision());
+                });
     }
 
     @Override

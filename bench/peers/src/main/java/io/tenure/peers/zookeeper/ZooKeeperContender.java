@@ -98,6 +98,46 @@ final class ZooKeeperContender implements Contender {
                 null);
     }
 
+    /** A revision is the version plus 1, as 0 stands for an absent key. The root is there since the first write. */
+    @Override
+    public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+        CompletableFuture<Judged> done = new CompletableFuture<>();
+        ZooKeeper session = session();
+        String path = path(key);
+        byte[] data = value.getBytes(StandardCharsets.UTF_8);
+        if (revision == 0) {
+            session.create(
+                    path,
+                    data,
+                    ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.PERSISTENT,
+                    (code, asked, context, name) -> judge(session, code, path, revision, done),
+                    null);
+        } else {
+            session.setData(
+                    path,
+                    data,
+                    Math.toIntExact(revision - 1),
+                    (code, asked, context, stat) -> judge(session, code, path, revision, done),
+                    null);
+        }
+        return done;
+    }
+
+    /** A conflict does not tell the version, so it costs a read. */
+    private static void judge(ZooKeeper session, int code, String path, long expected, CompletableFuture<Judged> done) {
+        if (code == Code.BADVERSION.intValue() || code == Code.NODEEXISTS.intValue()) {
+            session.exists(
+                    path,
+                    false,
+                    (read, asked, context, stat) ->
+                            settle(read, path, stat == null ? null : new Judged(false, stat.getVersion() + 1L), done),
+                    null);
+        } else {
+            settle(code, path, new Judged(true, expected + 1), done);
+        }
+    }
+
     /** Both on one session, which keeps their order. */
     @Override
     public CompletableFuture<String> get(String key) {
