@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -32,7 +34,8 @@ import picocli.CommandLine.Option;
             "Starts a cluster of processes of its own, with heaps that fit the data, and fills it at full speed. Then overwrites"
                     + " at a steady pace, with values of half to one and a half times the size, and tells of elections, pauses of"
                     + " the garbage collectors, the longest writes, and what snapshots do to latency. Measures the memory of a key,"
-                    + " how long a restart takes, and how long a wiped node takes to come back.",
+                    + " how long a restart takes, and how long a wiped node takes to come back. At last deletes every"
+                    + " second key and sets as many others.",
             "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th percentile by more than"
                     + " 50 ms."
         })
@@ -44,6 +47,8 @@ final class BigDataCommand implements Callable<Integer> {
     private static final int CLIENTS = 4;
     private static final int OUTSTANDING = 40_000;
     private static final int OUTSTANDING_OF_FILLING = 256;
+    private static final int OUTSTANDING_OF_SET = 1024;
+    private static final int OUTSTANDING_OF_GET = 64;
     /** Fewer say nothing of a 99th percentile. */
     private static final int COMPARED_MIN = 10_000;
 
@@ -52,7 +57,7 @@ final class BigDataCommand implements Callable<Integer> {
     private static final String KEY_PREFIX = "key-";
     private static final int KEY_BYTES = 16;
     /** What a node keeps of a key beside it and its value, and the share of a heap that is for data: what is overwritten during a snapshot needs room, too. */
-    private static final int BESIDE_BYTES = 20;
+    private static final int BESIDE_BYTES = 28;
 
     private static final double SLACK = 1.2;
     private static final double DATA_SHARE = 0.5;
@@ -95,10 +100,19 @@ final class BigDataCommand implements Callable<Integer> {
             description = "text of log for the restart, at least (${DEFAULT-VALUE})")
     private long logMib = 256;
 
+    @Option(
+            names = "--speed-seconds",
+            paramLabel = "S",
+            description = "how long to measure SET/s, then GET/s, after filling; 0: not at all (${DEFAULT-VALUE})")
+    private int speedSeconds;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (keys < 1 || valueBytes < 1 || logMib < 1 || seconds < 1 || !(rate >= 0) || !(wipedRate > 0)) {
             throw cluster.refusal("--keys, --value-size, --seconds, --wiped-rate and --log must be greater than 0");
+        }
+        if (speedSeconds < 0) {
+            throw cluster.refusal("--speed-seconds must not be negative");
         }
         if (cluster.nodes() < 3) {
             throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
@@ -117,6 +131,10 @@ final class BigDataCommand implements Callable<Integer> {
                 targets.get(i).set(KEY_PREFIX, "").join();
             }
             isGood = fill(processes, targets, pauses, clusterPlan.folder());
+            if (speedSeconds > 0) {
+                isGood &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET, targets);
+                isGood &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET, targets);
+            }
             isGood &= overwrite(processes, targets, pauses, clusterPlan.folder());
             measureMemory(processes);
             measureRestart(processes, targets);
@@ -128,6 +146,7 @@ final class BigDataCommand implements Callable<Integer> {
                         id,
                         Footprint.residentBytes(processes.pid(id)) / MIB);
             }
+            isGood &= replaceHalf(processes, targets, clusterPlan.folder());
         } finally {
             targets.forEach(Target::close);
         }
@@ -145,12 +164,12 @@ final class BigDataCommand implements Callable<Integer> {
     }
 
     private LoadPlan plan(int outstanding, double opsPerSecond) {
-        return plan(outstanding, opsPerSecond, valueBytes);
+        return plan(Workload.SET, outstanding, opsPerSecond, valueBytes);
     }
 
-    private LoadPlan plan(int outstanding, double opsPerSecond, int valueLength) {
+    private LoadPlan plan(Workload workload, int outstanding, double opsPerSecond, int valueLength) {
         return new LoadPlan(
-                Workload.SET,
+                workload,
                 outstanding,
                 opsPerSecond,
                 keys,
@@ -187,6 +206,15 @@ final class BigDataCommand implements Callable<Integer> {
         return elections == 0;
     }
 
+    /** After a warm-up of half the time: nothing was read so far. */
+    private boolean measureSpeed(Workload workload, int outstanding, List<TenureTarget> targets)
+            throws IOException, InterruptedException {
+        LoadReport report =
+                new LoadRun(plan(workload, outstanding, 0, valueBytes), targets).run(speedSeconds / 2.0, speedSeconds);
+        System.out.println(report.toText());
+        return report.errors() + report.unknown() == 0;
+    }
+
     /** Writes at a steady pace, while snapshots come and go. */
     private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
             throws IOException, InterruptedException {
@@ -198,11 +226,12 @@ final class BigDataCommand implements Callable<Integer> {
                 .toList();
         try (SnapshotWatch watch = new SnapshotWatch(folders);
                 SlowWrites slow = new SlowWrites(folder)) {
-            Load load = new Load(plan(OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
-                long returned = Math.min(operation.returned(), System.nanoTime());
-                watch.ended(operation.invoke(), returned);
-                slow.ended(operation.invoke(), returned);
-            });
+            Load load = new Load(
+                    plan(Workload.SET, OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
+                        long returned = Math.min(operation.returned(), System.nanoTime());
+                        watch.ended(operation.invoke(), returned);
+                        slow.ended(operation.invoke(), returned);
+                    });
             long begin = System.nanoTime();
             load.start();
             Await.pause(Duration.ofSeconds(seconds));
@@ -260,18 +289,26 @@ final class BigDataCommand implements Callable<Integer> {
         return latencies.getValueAtPercentile(99) / 1e6;
     }
 
-    /** Of a follower, which a full collection may stop, once its snapshot is written and what that kept is cleaned. */
-    private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
-        int follower = follower(processes);
-        Path written = processes.dataFolder(follower).resolve("snapshot.tmp");
-        AtomicLong held = new AtomicLong();
-        Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
+    /** As a node counts its table, once its snapshot is written and what that kept is cleaned. */
+    private static long heldBytes(ProcessCluster processes, int node) throws InterruptedException {
+        processes.awaitCaughtUp(node, PATIENCE);
+        Path written = processes.dataFolder(node).resolve("snapshot.tmp");
+        long held = 0;
         long before;
         do {
-            before = held.get();
+            before = held;
+            Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
             Await.pause(CLEANING_STEP);
-            processes.report(follower).ifPresent(status -> held.set(status.getNumbersOrDefault("heldBytes", 0)));
-        } while (held.get() != before);
+            held = Await.await(PATIENCE, () -> processes.report(node).orElse(null), processes::describe)
+                    .getNumbersOrDefault("heldBytes", 0);
+        } while (held != before);
+        return held;
+    }
+
+    /** Of a follower, which a full collection may stop. */
+    private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
+        int follower = follower(processes);
+        long held = heldBytes(processes, follower);
         try (HeapAllocation heap = HeapAllocation.of(processes.pid(follower))
                 .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
             System.out.printf(
@@ -279,7 +316,7 @@ final class BigDataCommand implements Callable<Integer> {
                     "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node counts its table%n",
                     KEY_BYTES + valueBytes,
                     (double) heap.livingBytes() / keys,
-                    (double) held.get() / keys);
+                    (double) held / keys);
         }
     }
 
@@ -355,6 +392,49 @@ final class BigDataCommand implements Callable<Integer> {
                 secondsSince(begin),
                 wipedRate);
         load.stop(PATIENCE);
+    }
+
+    /** Every second key, so that no slab becomes empty by itself: the memory comes back only if the node cleans. */
+    private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path folder)
+            throws IOException, InterruptedException {
+        ProcessCluster.Leader leader = processes.awaitLeader(PATIENCE);
+        LoadPlan plan = plan(OUTSTANDING_OF_FILLING, 0);
+        Keys names = new Keys(plan);
+        Values values = new Values("others", plan);
+        AtomicLong missing = new AtomicLong();
+        long before = heldBytes(processes, leader.id());
+        writeHalf(
+                "keys deleted",
+                folder,
+                i -> targets.get(i % CLIENTS)
+                        .delete(names.name(2 * i))
+                        .thenAccept(wasThere -> missing.addAndGet(wasThere ? 0 : 1)));
+        long between = heldBytes(processes, leader.id());
+        writeHalf("other keys set", folder, i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
+        long after = heldBytes(processes, leader.id());
+        long elections = processes.awaitLeader(PATIENCE).term() - leader.term();
+        System.out.printf(
+                Locale.ROOT,
+                "heldBytes of the leader: %d before, %d after the deletions, %d at the end; %d elections, %d keys were"
+                        + " missing%n",
+                before,
+                between,
+                after,
+                elections,
+                missing.get());
+        return elections == 0 && missing.get() == 0;
+    }
+
+    private void writeHalf(String what, Path folder, IntFunction<CompletableFuture<?>> write)
+            throws IOException, InterruptedException {
+        int half = keys / 2;
+        long begin = System.nanoTime();
+        try (SlowWrites slow = new SlowWrites(folder)) {
+            Preload.each(half, write, invoke -> slow.ended(invoke, System.nanoTime()));
+            double took = secondsSince(begin);
+            System.out.printf(Locale.ROOT, "%d %s in %.1f s, %.0f/s%n", half, what, took, half / took);
+            slow.report().forEach(System.out::println);
+        }
     }
 
     private static double secondsSince(long nanos) {

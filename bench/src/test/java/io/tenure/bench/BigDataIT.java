@@ -26,6 +26,9 @@ final class BigDataIT {
                 .contains("; 0 writes failed, 0 of unknown outcome")
                 .containsPattern("memory for 2016 bytes .*, 2\\d{3}\\.\\d as the node counts")
                 .containsPattern("restart with a snapshot of [1-9]\\d* MiB")
-                .contains("a wiped node has caught up");
+                .contains("a wiped node has caught up")
+                .contains("20000 keys deleted", "20000 other keys set")
+                // 41 MB are left, and a node with memory to spare may hold as much again.
+                .containsPattern("heldBytes .* [4-8]\\d{7} after the deletions, .*; 0 elections, 0 keys were missing");
     }
 }
