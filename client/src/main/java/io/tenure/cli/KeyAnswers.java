@@ -91,7 +91,9 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
                                 .orElse("a value that is not UTF-8"))
                 .orElse(" is absent");
         boolean isOfSum = conflict.position() >= typed.conditionKeys.size();
-        return (isOfSum ? "the sum would be no whole number of 64 bits; " : "") + quote(keyOf(typed, conflict)) + state;
+        return (isOfSum ? "value and sum must be plain numbers of 64 bits, as 7 or -12; " : "")
+                + quote(keyOf(typed, conflict))
+                + state;
     }
 
     private static String keyOf(TypedTransaction typed, Conflict conflict) {
