@@ -50,6 +50,7 @@ final class ChangedSettingsTest {
             Map.entry("adaptiveTiming", List.of("false", "true")),
             Map.entry("strictLease", List.of("false", "true")),
             Map.entry("clockDriftMax", List.of("0.001", "0.2")),
+            Map.entry("formatMax", List.of("1", "2")),
             Map.entry("threading", List.of("shared", "dedicated")),
             Map.entry("logLevel", List.of("error", "info")),
             Map.entry("limits.keyBytesMax", List.of("10", "4096")),
