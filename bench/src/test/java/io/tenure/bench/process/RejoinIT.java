@@ -14,11 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three real processes, one of which loses its folder, or gets an old copy of it back. Each mostly waits for leases that it may have promised. */
-@Execution(ExecutionMode.CONCURRENT)
+/** Three real processes, one of which loses its folder, or gets an old copy of it back. */
 final class RejoinIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String WAY_OUT = "run \"java -jar node.jar rejoin --conf FILE\" there";
