@@ -93,7 +93,10 @@ final class BitRot {
     boolean isThere(Turned turned) {
         String kind = turned.file.substring(turned.file.length() - 3);
         for (String name : node.disk.durableNames(node.folder)) {
-            byte[] bytes = name.endsWith(kind) ? bytes(name) : new byte[0];
+            // A log may have been rolled; other files may begin as the rotten one does by chance.
+            boolean mayBeIt = name.equals(turned.file)
+                    || (name.startsWith("logs") && turned.file.startsWith("logs") && name.endsWith(kind));
+            byte[] bytes = mayBeIt ? bytes(name) : new byte[0];
             int end = turned.upTo.length;
             boolean isDropped = name.startsWith("logs-") && firstIndex(name) <= node.logStart()[0];
             if (!isDropped && bytes.length >= end && Arrays.equals(bytes, 0, end, turned.upTo, 0, end)) {
