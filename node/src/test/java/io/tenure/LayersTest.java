@@ -64,10 +64,11 @@ final class LayersTest {
     private static final String REPAIR = "io.tenure.repair..";
     private static final String STORE = "io.tenure.store..";
     private static final String TRANSACTION = "io.tenure.transaction..";
+    private static final String WATCH = "io.tenure.watch..";
     private static final String NET = "io.tenure.net..";
     private static final String NODE = "io.tenure.node..";
     private static final String[] OF_A_NODE = {
-        RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, NET, NODE
+        RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, WATCH, NET, NODE
     };
 
     /** What a pure function needs: values, collections, and what the compiler makes records and lambdas of. */
@@ -233,6 +234,16 @@ final class LayersTest {
                         "io.tenure.protocol..",
                         "com.google.protobuf..",
                         "java..")));
+    }
+
+    @Test
+    void watchesKnowEntriesAndTheWireAlone() {
+        check(classes()
+                .that()
+                .resideInAPackage(WATCH)
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        WATCH, RAFT, ENTRY, HANDOFF, "io.tenure.protocol..", "com.google.protobuf..", "java..")));
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class LogFolder {
     static final String INDEX = "logs.idx";
     static final String MEMBERS = "members.txt";
     static final String FORMATS = "formats.txt";
+    static final String TIME = "time.txt";
 
     /** What a repair puts aside. */
     public static final String REPAIR_LINES = "repair-lines.tmp";
@@ -54,6 +55,7 @@ public final class LogFolder {
             MetadataFiles.COPY_NAME + TEMPORARY,
             MEMBERS + TEMPORARY,
             FORMATS + TEMPORARY,
+            TIME + TEMPORARY,
             REPAIR_LINES,
             REPAIR_RECORDS,
             SnapshotWriter.TEMPORARY,

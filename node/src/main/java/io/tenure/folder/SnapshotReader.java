@@ -14,6 +14,7 @@ import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotVisitor;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.TimeReading;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -85,6 +86,7 @@ public final class SnapshotReader implements AutoCloseable {
     private int headerLines;
     private long[] header = new long[5];
     private long switchIndex;
+    private long timeMillis;
     private EntryId last = EntryId.NONE;
     private long values;
     private long claimedValues;
@@ -376,12 +378,7 @@ public final class SnapshotReader implements AutoCloseable {
             case 2 -> header[2] = mark(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
             case 3 -> header[3] = mark(text, SnapshotWriter.EVICTED, last.index());
             case 4 -> header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
-            default -> {
-                switchIndex = mark(text, SnapshotWriter.SWITCH, last.index());
-                if (switchIndex == 0) {
-                    throw damaged("no entry has index 0");
-                }
-            }
+            default -> readSwitchAndTime(text);
         }
         if (++headerLines == header.length) {
             visitor.begin(header());
@@ -391,11 +388,25 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
+    private void readSwitchAndTime(String text) {
+        int timeAt = text.indexOf(SnapshotWriter.TIME);
+        switchIndex = mark(timeAt < 0 ? text : text.substring(0, timeAt), SnapshotWriter.SWITCH, last.index());
+        if (switchIndex == 0) {
+            throw damaged("no entry has index 0");
+        }
+        if (timeAt >= 0) {
+            timeMillis = mark(text.substring(timeAt), SnapshotWriter.TIME, TimeReading.MILLIS_MAX);
+            if (timeMillis == 0) {
+                throw damaged("time 0 is not written");
+            }
+        }
+    }
+
     private SnapshotHeader header() {
         if (headerLines < header.length) {
             throw damaged("the head of the file is not complete");
         }
-        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex);
+        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex, timeMillis);
     }
 
     private long mark(String text, String word, long max) {

@@ -31,6 +31,7 @@ public final class SnapshotWriter implements AutoCloseable {
     public static final String TEMPORARY = "snapshot.tmp";
 
     static final String SWITCH = "switchIndex ";
+    static final String TIME = " time ";
     static final String LAST = "last ";
     static final String LEASE = "leasePromisedMillisMax ";
     static final String EVICTED = "evictedUpTo ";
@@ -82,7 +83,11 @@ public final class SnapshotWriter implements AutoCloseable {
         ascii(EVICTED).number(header.evictedUpTo()).line();
         ascii(TAGS_LOST).number(header.tagsLostUpTo()).line();
         if (switchIndex > 0) {
-            ascii(SWITCH).number(switchIndex).line();
+            ascii(SWITCH).number(switchIndex);
+            if (header.timeMillis() > 0) {
+                ascii(TIME).number(header.timeMillis());
+            }
+            line();
         }
     }
 

@@ -31,5 +31,5 @@ public record ApplyBatch(
         List<Answer> verdicts,
         List<Read> reads) {
     /** A read that ReadIndex has confirmed; {@code index} is applied by the time it is answered. */
-    public record Read(long ticket, List<byte[]> keys, long index) {}
+    public record Read(long ticket, Query query, long index) {}
 }

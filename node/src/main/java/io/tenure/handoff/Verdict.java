@@ -14,7 +14,8 @@ public record Verdict(
         boolean forgotten,
         int failedAt,
         Version failedKey,
-        List<Step> steps) {
+        List<Step> steps,
+        long timeMillis) {
     /**
      * What came of a step.
      *

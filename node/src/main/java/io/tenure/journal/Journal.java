@@ -10,12 +10,14 @@ import io.tenure.folder.LogFolder;
 import io.tenure.folder.LogStart;
 import io.tenure.folder.Metadata;
 import io.tenure.folder.MetadataFiles;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.peer.KnownPeer;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.raft.TimeReading;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -200,6 +202,16 @@ public final class Journal implements AutoCloseable {
             noteIfRoom("note the formats of the peers", () -> {
                 file.write(allowed);
                 return metadata;
+            });
+        }
+    }
+
+    /** Notes cluster time, unless {@code file} has it already. */
+    void noteTime(TimeFile file, TimeReading time) {
+        if (!time.equals(file.noted())) {
+            run("note cluster time", () -> {
+                file.write(time);
+                return null;
             });
         }
     }

@@ -1,10 +1,13 @@
 package io.tenure.journal;
 
 import io.tenure.folder.FormatsFile;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.Clock;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.handoff.Stage;
+import io.tenure.handoff.TimeNote;
 import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.peer.KnownPeer;
 import io.tenure.peer.MemberFormats;
@@ -66,11 +69,15 @@ public final class LogAgent implements Stage {
     private final Consumer<Input> completions;
     private final SnapshotWork snapshots;
     private final PeerSeams peers;
+    private final KeySeams keys;
     private final RepairReads repairs;
     private final DiskWatch space;
 
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
+
+    /** Up to here the files hold what is committed, and nothing that is yet to be replaced. */
+    private long settledIndex;
 
     /** The snapshot after which the log was rolled, since the disk has been scarce; else null. */
     private EntryId rolledAfter;
@@ -99,7 +106,9 @@ public final class LogAgent implements Stage {
             Consumer<Input> completions,
             SnapshotSeams snapshots,
             PeerSeams peers,
+            KeySeams keys,
             DiskWatch space) {
+        this.keys = keys;
         this.peers = peers;
         this.repairs = new RepairReads(journal);
         this.journal = journal;
@@ -129,6 +138,13 @@ public final class LogAgent implements Stage {
             Consumer<PeerRepairs.Answer> answered,
             MemberFormats formats,
             FormatsFile formatsFile) {}
+
+    /**
+     * What the stage does for keys that expire, or are watched.
+     *
+     * @param read takes what was read for {@code history}
+     */
+    public record KeySeams(TimeNote time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
     /** Has the metadata written anew in the next turn. Any thread. */
     public void mendMetadata() {
@@ -164,7 +180,21 @@ public final class LogAgent implements Stage {
         notePeers();
         // If a group waited for room, more may wait behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
+        settledIndex = Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.notedCommit());
+        readHistory();
         return taken + read + workInBackground(allTaken ? commit : 0);
+    }
+
+    private void readHistory() {
+        long first = keys.history().takeQuestion();
+        if (first == HistoryFeed.NO_QUESTION) {
+            return;
+        }
+        List<Entry> entries = first > settledIndex ? List.of() : journal.read(first, HistoryFeed.READ_BYTES);
+        int settled = (int) Math.min(entries.size(), Math.max(0, settledIndex - first + 1));
+        keys.read()
+                .accept(new HistoryFeed.Entries(
+                        Math.max(first, journal.base().index() + 1), entries.subList(0, settled)));
     }
 
     private void notePeers() {
@@ -205,6 +235,7 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : persists.drain(group::add, TURN_COUNT_MAX);
+        journal.noteTime(keys.timeFile(), keys.time().wanted());
         if (taken == 0) {
             return 0;
         }

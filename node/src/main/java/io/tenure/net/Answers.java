@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.WatchReply;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
@@ -126,6 +127,30 @@ final class Answers {
                 .setValue(value)
                 .setRevision(KeyValue.revision(keyValue))
                 .build();
+    }
+
+    ClientReply page(long requestId, Tickets.Kind kind, Answer.Page page) {
+        return answer(requestId, Outcome.DONE, page.term(), page.leader())
+                .setIndex(page.index())
+                .setAgeMillis(kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
+                .setScan(VerdictCodec.page(page))
+                .build();
+    }
+
+    ClientReply changes(long requestId, long index, WatchReply changes) {
+        NodeStatus status = status();
+        return answer(requestId, Outcome.DONE, status.term(), status.leader())
+                .setIndex(index)
+                .setWatch(changes)
+                .build();
+    }
+
+    ClientReply cannotFollow(long requestId) {
+        return notDone(
+                requestId,
+                Outcome.NOT_CURRENT,
+                "node " + cluster.nodeId()
+                        + " has not kept up with a leader of late, or has not come to the place of the watch");
     }
 
     ClientReply judged(long requestId, Answer.Judged judged) {

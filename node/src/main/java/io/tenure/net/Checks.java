@@ -2,6 +2,7 @@ package io.tenure.net;
 
 import io.tenure.protocol.Limits;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.TimeReading;
 
 /** What every field of a peer's message must satisfy; a complaint names the message, the field and what is allowed. */
 final class Checks {
@@ -56,5 +57,12 @@ final class Checks {
 
     static MalformedFrameException malformed(String what, String problem) {
         return new MalformedFrameException(what + ": " + problem);
+    }
+
+    static long timeMillis(String what, long millis) throws MalformedFrameException {
+        if (millis < 0 || millis > TimeReading.MILLIS_MAX) {
+            throw malformed(what, "time_millis " + millis + " is not in 0.." + TimeReading.MILLIS_MAX);
+        }
+        return millis;
     }
 }

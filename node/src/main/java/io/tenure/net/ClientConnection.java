@@ -20,6 +20,11 @@ public interface ClientConnection {
                 .build());
     }
 
+    /** Whether little of what was sent is still unread. */
+    default boolean hasRoom() {
+        return true;
+    }
+
     /** Lets go what was sent. */
     void flush();
 

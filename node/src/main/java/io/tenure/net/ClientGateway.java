@@ -12,17 +12,24 @@ import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransferRequest;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Role;
+import io.tenure.raft.Timing;
+import io.tenure.watch.Watcher;
+import io.tenure.watch.Watches;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
@@ -36,6 +43,9 @@ import org.agrona.DirectBuffer;
 public final class ClientGateway implements Stage {
     private static final int REPLIES_A_TURN_MAX = 4096;
 
+    /** Election timeouts without word of a leader, after which watchers are sent elsewhere. */
+    private static final int CUT_OFF_TIMEOUTS = 3;
+
     private final GatewaySeams seams;
     private final ClientRing ring;
     private final GatewayLimits limits;
@@ -45,6 +55,7 @@ public final class ClientGateway implements Stage {
     private final RequestListener listener;
     private final Answers answers;
     private final Tickets tickets;
+    private final Watches watches;
     private final ClientOrigins origins;
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
     private final List<Client> answered = new ArrayList<>();
@@ -81,6 +92,7 @@ public final class ClientGateway implements Stage {
         this.listener = listener;
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
+        this.watches = new Watches(seams.history(), seams.store(), seams.clock(), this::isCurrent);
         this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
     }
 
@@ -113,6 +125,8 @@ public final class ClientGateway implements Stage {
         switch (request.getOperationCase()) {
             case GET -> onGet(client, id, request.getGet(), requests.keyRead());
             case GET_MANY -> onGetMany(client, request);
+            case SCAN -> onScan(client, request);
+            case WATCH -> onWatch(client, id, request.getWatch());
             case TRANSACTION -> onTransaction(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
@@ -186,6 +200,60 @@ public final class ClientGateway implements Stage {
             tickets.setShape(ticket, Tickets.Shape.MANY);
             handOver(client, request.getId(), ticket, ring.offer(ticket, request));
         }
+    }
+
+    private void onScan(Client client, ClientRequest request) {
+        ScanRequest scan = request.getScan();
+        if (leads()) {
+            client.reads += Requests.needsLeader(scan.getMode()) ? 1 : 0;
+        }
+        // What the applier finds is no older than what is here now.
+        boolean isNewEnough = scan.getMode() == ReadMode.BOUNDED && localRead.isWithin(scan.getStalenessMillisMax());
+        ClientRequest asked = isNewEnough
+                ? request.toBuilder()
+                        .setScan(scan.toBuilder().setMode(ReadMode.SESSION))
+                        .build()
+                : request;
+        long ticket = take(client, request.getId(), kindOf(asked.getScan().getMode()));
+        if (ticket != Tickets.NONE) {
+            handOver(client, request.getId(), ticket, ring.offer(ticket, asked));
+        }
+    }
+
+    /** Takes no ticket: those who wait for changes must not keep out those who make them. */
+    private void onWatch(Client client, long id, WatchRequest request) {
+        Watcher watcher = new Watcher() {
+            @Override
+            public boolean hasRoom() {
+                return client.closed || client.connection.hasRoom();
+            }
+
+            @Override
+            public void onChanges(long index, WatchReply reply) {
+                send(client, answers.changes(id, index, reply));
+            }
+
+            @Override
+            public void onNotCurrent() {
+                send(client, answers.cannotFollow(id));
+            }
+        };
+        if (!watches.poll(Requests.spanOf(request.getSpan()), request, watcher)) {
+            client.connection.send(
+                    answers.busy(id, watches.size() + " watches wait here, and there is no room for more"));
+        }
+    }
+
+    private boolean isCurrent() {
+        Timing timing = answers.status().timing();
+        return timing != null
+                && localRead.isWithin(
+                        CUT_OFF_TIMEOUTS * TimeUnit.NANOSECONDS.toMillis(timing.electionTimeoutMaxNanos()));
+    }
+
+    /** Watches that wait for changes. */
+    public int watchers() {
+        return watches.size();
     }
 
     private void onTransaction(Client client, ClientRequest request) {
@@ -328,6 +396,7 @@ public final class ClientGateway implements Stage {
     @Override
     public int doWork() {
         int count = seams.replies().drain(onAnswer, REPLIES_A_TURN_MAX);
+        boolean watchesHaveMore = watches.turn();
         for (int i = 0; i < answered.size(); i++) {
             Client client = answered.get(i);
             client.isAnswered = false;
@@ -339,7 +408,7 @@ public final class ClientGateway implements Stage {
         if (count > 0) {
             resumePaused();
         }
-        return count == REPLIES_A_TURN_MAX ? 1 : 0;
+        return count == REPLIES_A_TURN_MAX || watchesHaveMore ? 1 : 0;
     }
 
     private void onAnswer(Answer answer) {
@@ -350,6 +419,8 @@ public final class ClientGateway implements Stage {
             }
         } else if (answer instanceof Answer.Judged judged) {
             send(judged.ticket(), slot -> answers.judged(tickets.requestId(slot), judged));
+        } else if (answer instanceof Answer.Page page) {
+            send(page.ticket(), slot -> answers.page(tickets.requestId(slot), tickets.kind(slot), page));
         } else if (answer instanceof Answer.Invalid invalid) {
             send(invalid.ticket(), slot -> answers.invalid(tickets.requestId(slot), invalid.reason()));
         } else {
@@ -393,7 +464,11 @@ public final class ClientGateway implements Stage {
         Client client = tickets.client(slot);
         ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
         tickets.release(slot);
-        if (answer != null) {
+        send(client, answer);
+    }
+
+    private void send(Client client, ClientReply answer) {
+        if (!client.closed) {
             client.connection.send(answer);
             noteAnswered(client);
         }
@@ -408,7 +483,7 @@ public final class ClientGateway implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        return NEVER;
+        return watches.wakeAtNanos();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.tenure.net;
 
 import io.tenure.entry.Operation;
+import io.tenure.handoff.Query;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -66,7 +68,7 @@ public final class ClientRing {
         void onWrite(long ticket, Write write);
 
         /** A read that was not answered on the spot; {@code leastIndex} as in {@code GetRequest}. */
-        void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys);
+        void onRead(long ticket, ReadMode mode, long leastIndex, Query query);
 
         /** A transaction that is well-formed. */
         void onTransaction(long ticket, TransactionRequest transaction);
@@ -124,7 +126,7 @@ public final class ClientRing {
         return true;
     }
 
-    /** Puts a transaction in, or a read of many keys; false if there is no room. */
+    /** Puts a transaction in, a read of many keys or a scan; false if there is no room. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
                 ? Transactions.keys(request.getTransaction()).size()
@@ -185,7 +187,7 @@ public final class ClientRing {
             long leastIndex = header == READ_HERE_HEADER ? buffer.getLong(at + LEAST_INDEX) : 0;
             byte[] key = new byte[length - header];
             buffer.getBytes(at + header, key);
-            handler.onRead(ticket, mode, leastIndex, List.of(key));
+            handler.onRead(ticket, mode, leastIndex, new Query.Keys(List.of(key)));
         } else if (type == PARSED) {
             deliver(handler, parsed.remove());
         } else {
@@ -197,13 +199,21 @@ public final class ClientRing {
         parsedBytes.addAndGet(-next.bytes);
         if (next.request.hasTransaction()) {
             handler.onTransaction(next.ticket, next.request.getTransaction());
+        } else if (next.request.hasScan()) {
+            ScanRequest scan = next.request.getScan();
+            handler.onRead(
+                    next.ticket,
+                    scan.getMode(),
+                    scan.getLeastIndex(),
+                    new Query.Scan(
+                            Requests.spanOf(scan.getSpan()), scan.getLimit(), scan.getReverse(), scan.getKeysOnly()));
         } else {
             GetManyRequest get = next.request.getGetMany();
             handler.onRead(
                     next.ticket,
                     get.getMode(),
                     get.getLeastIndex(),
-                    get.getKeysList().stream().map(Bytes::of).toList());
+                    new Query.Keys(get.getKeysList().stream().map(Bytes::of).toList()));
         }
     }
 }

@@ -228,6 +228,11 @@ public final class ClientServer {
         }
 
         @Override
+        public boolean hasRoom() {
+            return context.channel().isWritable();
+        }
+
+        @Override
         public void flush() {
             replies.flush();
         }

@@ -3,6 +3,7 @@ package io.tenure.net;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Doorbell;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.PlacementBoard;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * @param board what is to be told of where clients are, and where leadership belongs
  * @param refusal why a peer does not let this node in; empty if none says so
  * @param numbers what status answers tell besides, by name; read on the gateway's thread
+ * @param history committed entries, for watches
  */
 public record GatewaySeams(
         ClientRing ring,
@@ -40,4 +42,5 @@ public record GatewaySeams(
         Clock clock,
         PlacementBoard board,
         Supplier<String> refusal,
-        Map<String, LongSupplier> numbers) {}
+        Map<String, LongSupplier> numbers,
+        HistoryFeed history) {}

@@ -50,6 +50,12 @@ final class LocalRead {
         return ageMillisMax == ANY_AGE || (ageMillis != UNKNOWN_AGE && ageMillis <= ageMillisMax);
     }
 
+    /** Whether the data are known to be no older than that, now. */
+    boolean isWithin(long ageMillisMax) {
+        long age = ageMillisNow();
+        return age != UNKNOWN_AGE && age <= ageMillisMax;
+    }
+
     /** Age of the data at most, now; or {@link #UNKNOWN_AGE}. */
     long ageMillisNow() {
         return ageMillis(store.appliedIndex());

@@ -22,6 +22,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
 import java.util.ArrayList;
@@ -144,6 +145,9 @@ public final class PeerCodec {
                 .setPreVote(reply.preVote())
                 .setVoteGranted(reply.granted())
                 .setRequestTerm(reply.requestTerm());
+        if (reply.time().millis() > 0) {
+            encoded.setTimeTerm(reply.time().term()).setTimeMillis(reply.time().millis());
+        }
         long longestMillis = 0;
         for (OldLease lease : reply.oldLeases()) {
             longestMillis = Math.max(longestMillis, lease.remainingMillis());
@@ -182,7 +186,12 @@ public final class PeerCodec {
                             + longestMillis);
         }
         return new Message.RequestVoteReply(
-                reply.getTerm(), reply.getPreVote(), reply.getVoteGranted(), reply.getRequestTerm(), leases);
+                reply.getTerm(),
+                reply.getPreVote(),
+                reply.getVoteGranted(),
+                reply.getRequestTerm(),
+                leases,
+                TimeReading.of(reply.getTimeTerm(), Checks.timeMillis(what, reply.getTimeMillis())));
     }
 
     private AppendEntry encode(Message.AppendEntry append) {
@@ -194,7 +203,8 @@ public final class PeerCodec {
                 .setLeaderCommit(append.leaderCommit())
                 .setLeaseMillis(append.leaseMillis())
                 .setLeaseEpoch(append.leaseEpoch())
-                .setSeq(append.seq());
+                .setSeq(append.seq())
+                .setTimeMillis(append.timeMillis());
         if (append.echo() != null) {
             encoded.setEchoStamp(append.echo().stamp())
                     .setEchoCommit(append.echo().commitIndex());
@@ -237,7 +247,8 @@ public final class PeerCodec {
                 append.getLeaseMillis(),
                 append.getLeaseEpoch(),
                 append.getSeq(),
-                ReadIndexCodec.echoIn(append));
+                ReadIndexCodec.echoIn(append),
+                Checks.timeMillis(what, append.getTimeMillis()));
     }
 
     private AppendEntryReply encode(Message.AppendEntryReply reply) {

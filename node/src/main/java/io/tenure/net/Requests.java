@@ -2,16 +2,20 @@ package io.tenure.net;
 
 import com.google.protobuf.ByteString;
 import io.tenure.entry.Operation;
+import io.tenure.handoff.Span;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.WatchRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,10 +47,12 @@ final class Requests {
             case GET -> reads(request.getGet());
             case TRANSACTION -> wrongWith(request.getTransaction());
             case GET_MANY -> wrongWith(request.getGetMany());
+            case SCAN -> wrongWith(request.getScan());
+            case WATCH -> wrongWith(request.getWatch());
             case STATUS -> wrongWith(request.getStatus());
             case OPEN_SESSION, TRANSFER -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, open_session, transfer or status";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer or status";
         };
     }
 
@@ -123,6 +129,45 @@ final class Requests {
                         .setStalenessMillisMax(1)
                         .build())
                 : wrong;
+    }
+
+    private static String wrongWith(ScanRequest scan) {
+        if (Integer.compareUnsigned(scan.getLimit(), Limits.KEYS_A_REQUEST_MAX) > 0) {
+            return "a page of " + Integer.toUnsignedString(scan.getLimit()) + " keys; at most "
+                    + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        }
+        String wrong = wrongWith(scan.getSpan());
+        return wrong == null
+                ? wrongWithMode(GetRequest.newBuilder()
+                        .setModeValue(scan.getModeValue())
+                        .setLeastIndex(scan.getLeastIndex())
+                        .setStalenessMillisMax(scan.getStalenessMillisMax())
+                        .build())
+                : wrong;
+    }
+
+    private static String wrongWith(WatchRequest watch) {
+        if (watch.getAfterIndex() < 0 || watch.getAfterIndex() == Long.MAX_VALUE) {
+            return "after_index " + watch.getAfterIndex() + " is no index of a log";
+        }
+        if (watch.getUntilIndex() != 0 && watch.getUntilIndex() <= watch.getAfterIndex()) {
+            return "until_index " + watch.getUntilIndex() + " is not above after_index " + watch.getAfterIndex();
+        }
+        if (watch.getWaitMillis() < 1 || watch.getWaitMillis() > Limits.WATCH_WAIT_MILLIS_MAX) {
+            return "wait_millis " + Integer.toUnsignedString(watch.getWaitMillis()) + " is not in 1.."
+                    + Limits.WATCH_WAIT_MILLIS_MAX;
+        }
+        return wrongWith(watch.getSpan());
+    }
+
+    private static String wrongWith(KeySpan span) {
+        return Limits.tooLong(
+                "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);
+    }
+
+    /** The keys that a scan or a watch reads. */
+    static Span spanOf(KeySpan span) {
+        return new Span(Bytes.of(span.getStart()), span.hasEnd() ? Bytes.of(span.getEnd()) : null);
     }
 
     private static String wrongWithName(long session, long birthIndex, long number) {

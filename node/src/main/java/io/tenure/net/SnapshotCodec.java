@@ -25,6 +25,7 @@ final class SnapshotCodec {
                 .setLeaseMillis(install.leaseMillis())
                 .setLeaseEpoch(install.leaseEpoch())
                 .setSeq(install.seq())
+                .setTimeMillis(install.timeMillis())
                 .build();
     }
 
@@ -52,7 +53,8 @@ final class SnapshotCodec {
                         install.getData().toByteArray()),
                 install.getLeaseMillis(),
                 install.getLeaseEpoch(),
-                install.getSeq());
+                install.getSeq(),
+                Checks.timeMillis(what, install.getTimeMillis()));
     }
 
     /** Whether {@code bytes} at {@code offset} are a piece of a snapshot of this size. */

@@ -3,9 +3,12 @@ package io.tenure.net;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.KeyValue;
+import io.tenure.handoff.Answer;
 import io.tenure.handoff.Verdict;
 import io.tenure.handoff.Version;
+import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 
@@ -20,7 +23,8 @@ final class VerdictCodec {
                 .setChanged(verdict.changed())
                 .setSettled(verdict.settled())
                 .setForgotten(verdict.forgotten())
-                .setFailedAt(verdict.failedAt());
+                .setFailedAt(verdict.failedAt())
+                .setTimeMillis(verdict.timeMillis());
         if (verdict.failedKey() != null) {
             reply.setFailedKey(encode(verdict.failedKey(), index));
         }
@@ -64,5 +68,16 @@ final class VerdictCodec {
 
     static ByteString value(byte[] keyValue) {
         return UnsafeByteOperations.unsafeWrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    }
+
+    static ScanReply page(Answer.Page page) {
+        ScanReply.Builder reply = ScanReply.newBuilder().setCount(page.count());
+        for (byte[] keyValue : page.found()) {
+            reply.addKeys(KeyState.newBuilder()
+                    .setKey(UnsafeByteOperations.unsafeWrap(
+                            keyValue, KeyValue.keyStart(), KeyValue.keyLength(keyValue)))
+                    .setVersion(version(keyValue)));
+        }
+        return reply.build();
     }
 }

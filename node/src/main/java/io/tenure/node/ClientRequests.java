@@ -2,6 +2,8 @@ package io.tenure.node;
 
 import io.tenure.entry.KeyHash;
 import io.tenure.handoff.Answer;
+import io.tenure.handoff.Clock;
+import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
 import io.tenure.net.ClientRing;
 import io.tenure.net.Write;
@@ -28,16 +30,15 @@ final class ClientRequests implements ClientRing.Handler {
     /** Of the keys of all reads that wait; beyond it clients are told BUSY. */
     private static final long READ_KEY_BYTES_MAX = 8 << 20;
 
-    private static final int BESIDE_KEY_BYTES = 24;
-
     private final Raft raft;
     private final SessionTable sessions;
     private final StateMachine store;
     private final Consumer<Input> step;
     private final Consumer<Answer> answers;
     private final Proposals proposals;
+    private final Expiry expiry;
     private final ClientTransactions transactions;
-    private final Long2ObjectHashMap<List<byte[]>> readKeys = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Query> queries = new Long2ObjectHashMap<>();
     private final LongHashSet sessionTickets = new LongHashSet();
     private long readKeyBytes;
     private long sessionsIssued;
@@ -49,6 +50,7 @@ final class ClientRequests implements ClientRing.Handler {
             SessionTable sessions,
             StateMachine store,
             TransactionRules rules,
+            Clock clock,
             Consumer<Input> step,
             Consumer<Answer> answers) {
         this.raft = raft;
@@ -57,29 +59,28 @@ final class ClientRequests implements ClientRing.Handler {
         this.step = step;
         this.answers = answers;
         proposals = new Proposals(raft, step);
-        transactions = new ClientTransactions(raft, store, rules, proposals, step, answers);
+        expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
+        transactions = new ClientTransactions(raft, store, rules, proposals, expiry, step, answers);
     }
 
-    /** Takes up to {@code countMax} requests out of the ring. */
-    void take(ClientRing ring, int countMax) {
+    /** Takes up to {@code countMax} requests out of the ring, after the deletion of keys that have expired. */
+    void take(long now, ClientRing ring, int countMax) {
+        expiry.beginTurn(now);
         transactions.beginTurn();
         ring.drain(this, countMax);
         proposals.propose();
     }
 
-    /** The keys of a read that may be answered now; null if the ticket is not a read's. */
-    List<byte[]> takeReadKeys(long ticket) {
-        List<byte[]> keys = readKeys.isEmpty() ? null : readKeys.remove(ticket);
-        readKeyBytes -= keys == null ? 0 : bytesOf(keys);
-        return keys;
+    /** When {@link #take} is due though nobody asks. */
+    long wakeAtNanos() {
+        return expiry.dueNanos();
     }
 
-    private static long bytesOf(List<byte[]> keys) {
-        long bytes = 0;
-        for (byte[] key : keys) {
-            bytes += key.length + BESIDE_KEY_BYTES;
-        }
-        return bytes;
+    /** What a read asks that may be answered now; null if the ticket is not a read's. */
+    Query takeQuery(long ticket) {
+        Query query = queries.isEmpty() ? null : queries.remove(ticket);
+        readKeyBytes -= query == null ? 0 : query.bytes();
+        return query;
     }
 
     /** The answer to a transaction; null if the ticket is no transaction's. */
@@ -114,7 +115,10 @@ final class ClientRequests implements ClientRing.Handler {
 
     /** Tells that the request is refused, and forgets it. */
     void refuse(long ticket, Outcome outcome) {
-        takeReadKeys(ticket);
+        if (ticket == Input.NO_TICKET) {
+            return; // The next sweep finds those keys again.
+        }
+        takeQuery(ticket);
         sessionTickets.remove(ticket);
         transactions.forget(ticket);
         answers.accept(new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null));
@@ -168,20 +172,22 @@ final class ClientRequests implements ClientRing.Handler {
     }
 
     @Override
-    public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
+    public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
         if (readKeyBytes > READ_KEY_BYTES_MAX) {
             refuse(ticket, Outcome.BUSY);
             return;
         }
-        readKeyBytes += bytesOf(keys);
-        readKeys.put(ticket, keys);
+        readKeyBytes += query.bytes();
+        queries.put(ticket, query);
         boolean isInOffice = raft.lease() != null && raft.log().term(raft.commitIndex()) == raft.currentTerm();
         if (isInOffice && mode != ReadMode.QUORUM && mode != ReadMode.SESSION) {
             // Of many keys, or it met half a transaction: it needs the applier, but no round.
             step.accept(new Input.Confirm(ticket, 0));
             return;
         }
-        long keyHash = keys.size() == 1 ? KeyHash.of(keys.get(0)) : KeyHash.NONE;
+        long keyHash = query instanceof Query.Keys asked && asked.keys().size() == 1
+                ? KeyHash.of(asked.keys().get(0))
+                : KeyHash.NONE;
         step.accept(
                 switch (mode) {
                     case LEASE -> new Input.Read(ticket, keyHash);

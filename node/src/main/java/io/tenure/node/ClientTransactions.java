@@ -20,6 +20,7 @@ import io.tenure.transaction.Resend;
 import io.tenure.transaction.Tip;
 import io.tenure.transaction.TooLargeException;
 import io.tenure.transaction.Trial;
+import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
@@ -38,6 +39,7 @@ final class ClientTransactions {
     private final StateMachine store;
     private final TransactionRules rules;
     private final Proposals proposals;
+    private final Expiry expiry;
     private final Consumer<Input> step;
     private final Consumer<Answer> answers;
     private final Long2ObjectHashMap<Verdict> verdicts = new Long2ObjectHashMap<>();
@@ -57,12 +59,14 @@ final class ClientTransactions {
             StateMachine store,
             TransactionRules rules,
             Proposals proposals,
+            Expiry expiry,
             Consumer<Input> step,
             Consumer<Answer> answers) {
         this.raft = raft;
         this.store = store;
         this.rules = rules;
         this.proposals = proposals;
+        this.expiry = expiry;
         this.step = step;
         this.answers = answers;
     }
@@ -74,6 +78,15 @@ final class ClientTransactions {
         } else if (tip != null) {
             tip.beginTurn();
         }
+        expiry.sweep(this::tip);
+    }
+
+    private Tip tip() {
+        if (tip == null) {
+            tip = new Tip(raft.log(), store);
+            tipTerm = raft.currentTerm();
+        }
+        return tip;
     }
 
     /** The log holds it already. */
@@ -83,20 +96,18 @@ final class ClientTransactions {
 
     /** The log of this leader does not hold it. */
     void onNew(long ticket, TransactionRequest request) {
-        for (ByteString key : Transactions.keys(request)) {
+        List<ByteString> keys = Transactions.keys(request);
+        for (ByteString key : keys) {
             proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
         }
-        if (tip == null) {
-            tip = new Tip(raft.log(), store);
-            tipTerm = raft.currentTerm();
-        }
-        if (waitingBytes > WAITING_BYTES_MAX || !tip.catchUp()) {
+        expiry.deleteOverdue(keys, tip());
+        if (waitingBytes > WAITING_BYTES_MAX || !tip().catchUp()) {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else if (store.switchIndex() == 0) {
             switchFormat(ticket);
         } else {
             try {
-                carryOut(ticket, request, new Trial(request, tip, rules.valueBytesMax()));
+                carryOut(ticket, request, new Trial(request, tip, rules.valueBytesMax(), expiry.arrivalMillis()));
             } catch (TooLargeException e) {
                 answers.accept(new Answer.Invalid(ticket, e.getMessage()));
             }

@@ -7,16 +7,19 @@ import io.tenure.entry.KeyHash;
 import io.tenure.entry.LineEncoder;
 import io.tenure.folder.FormatsFile;
 import io.tenure.folder.MembersFile;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Bell;
 import io.tenure.handoff.DiskSpace;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.PlacementBoard;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.handoff.SnapshotTask;
 import io.tenure.handoff.Stage;
+import io.tenure.handoff.TimeNote;
 import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.journal.DiskWatch;
 import io.tenure.journal.Journal;
@@ -41,6 +44,7 @@ import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.peer.PeerSender;
 import io.tenure.protocol.Limits;
+import io.tenure.raft.Entry;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
@@ -75,6 +79,9 @@ final class NodeAssembly {
 
     private static final int DELETIONS_SHARE = 4;
 
+    /** Of what is kept of the log for slow followers, so much again is for slow watchers. */
+    private static final int HISTORY_SHARE = 4;
+
     private final Bell raftBell = new Bell();
     private final Bell logBell = new Bell();
     private final Bell applierBell = new Bell();
@@ -86,6 +93,9 @@ final class NodeAssembly {
     private final NodeIdentity identity;
     private final FormatsFile formatsFile;
     private final MemberFormats formats;
+    private final TimeFile timeFile;
+    private final TimeNote time;
+    private final HistoryFeed history;
     private final StateMachine store;
     private final AtomicReference<Lease> lease = new AtomicReference<>();
     private final AtomicReference<NodeStatus> status = new AtomicReference<>();
@@ -118,10 +128,11 @@ final class NodeAssembly {
         formats = new MemberFormats(settings.formatMax(), formatsFile.read(), logBell);
         store = new StateMachine(seams.memory());
         dump = dump(settings, seams);
+        history = new HistoryFeed(limits.logWindowBytesMax() / HISTORY_SHARE, gatewayBell, logBell);
         Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, gatewayBell, raftBell);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftRings.APPLY_BATCHES_MAX, applierBell, raftBell);
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(RaftRings.SNAPSHOT_TASKS_MAX, snapshotBell);
-        applier = new Applier(store, seams.clock(), batches, replies, snapshotTasks, dump);
+        applier = new Applier(store, seams.clock(), batches, replies, snapshotTasks, this::onApplied);
         SessionTable sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), Heap.numbersMax());
         Replay replay = new Replay(sessions, store, applier, seams.background());
         journal = replay.openJournal(settings, seams);
@@ -129,6 +140,8 @@ final class NodeAssembly {
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
 
         commitIndex.set(recovery.commitIndex());
+        timeFile = new TimeFile(seams.disk(), settings.nodeFolder());
+        time = new TimeNote(timeFile.read(replay.time(recovery.log().last().term())), logBell);
         identity = identity(settings, recovery, seams.random().nextLong(1, Long.MAX_VALUE));
         AtomicReference<List<KnownPeer>> knownPeers = new AtomicReference<>(recovery.peers());
         AtomicReference<List<KnownPeer>> notedPeers = new AtomicReference<>(recovery.peers());
@@ -158,17 +171,21 @@ final class NodeAssembly {
                 received,
                 freshness,
                 store,
-                disk);
+                disk,
+                time);
         raftAgent = raftAgent(settings, seams, emptyMembers, sessions, replay, rings);
-        LogAgent.SnapshotSeams snapshotSeams = new LogAgent.SnapshotSeams(
-                settings.snapshots().keepLogBytes(),
-                writtenSnapshots,
-                content -> seams.afterDisk().accept(() -> received.set(content)));
-        logAgent = logAgent(
-                settings, seams, persists, diskTasks, snapshotSeams, peerSeams(seams, knownPeers, notedPeers, repairs));
+
+        LogAgent.SnapshotSeams snapshotSeams = snapshotSeams(settings, seams, writtenSnapshots, received);
+        LogAgent.PeerSeams peerSeams = peerSeams(seams, knownPeers, notedPeers, repairs);
+        logAgent = logAgent(settings, seams, persists, diskTasks, snapshotSeams, peerSeams);
         snapshotStage = snapshotStage(settings, seams, snapshotTasks, writtenSnapshots);
         scrubStage = scrubStage(settings, seams);
         gateway = gateway(settings, seams, clients, replies, rings.sender());
+    }
+
+    private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
+        history.onApplied(firstIndex, entries);
+        dump.applied(firstIndex, entries, leader);
     }
 
     private RaftAgent raftAgent(
@@ -213,6 +230,17 @@ final class NodeAssembly {
                 settings.limits().diskReserveBytes(),
                 seams.clock(),
                 dumpBell);
+    }
+
+    private static LogAgent.SnapshotSeams snapshotSeams(
+            Settings settings,
+            Seams seams,
+            Inbox<WrittenSnapshot> written,
+            AtomicReference<ReceivedSnapshot> received) {
+        return new LogAgent.SnapshotSeams(
+                settings.snapshots().keepLogBytes(),
+                written,
+                content -> seams.afterDisk().accept(() -> received.set(content)));
     }
 
     private LogAgent.PeerSeams peerSeams(
@@ -270,6 +298,8 @@ final class NodeAssembly {
                 done -> seams.afterDisk().accept(() -> offerCompletion(completions, done)),
                 snapshots,
                 peers,
+                new LogAgent.KeySeams(
+                        time, timeFile, history, read -> seams.afterDisk().accept(() -> history.answer(read))),
                 new DiskWatch(
                         seams.disk(),
                         settings.nodeFolder(),
@@ -279,10 +309,10 @@ final class NodeAssembly {
                         space -> seams.afterDisk().accept(() -> onDiskSpace(space))));
     }
 
-    private static Raft raft(Settings settings, Seams seams, Recovery recovery) {
+    private Raft raft(Settings settings, Seams seams, Recovery recovery) {
         return new Raft(
                 settings.toParameters().withSentMax(seams.sentMax()),
-                new Recovered(recovery.hardState(), recovery.commitIndex(), recovery.log()),
+                new Recovered(recovery.hardState(), recovery.commitIndex(), recovery.log(), time.wanted()),
                 LineEncoder::noOp,
                 seams.random(),
                 seams.clock().nanoTime());
@@ -346,7 +376,8 @@ final class NodeAssembly {
                         seams.clock(),
                         board,
                         peers::refusal,
-                        numbers()),
+                        numbers(),
+                        history),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),
@@ -362,9 +393,11 @@ final class NodeAssembly {
         numbers.put("dataBytes", store::dataBytes);
         numbers.put("dataBytesMax", store::dataBytesMax);
         numbers.put("dumpErrors", dump::errors);
+        numbers.put("expiringKeys", store.deadlines()::size);
         numbers.put("format", () -> store.switchIndex() > 0 ? Format.LATEST : Format.FIRST);
         numbers.put("heldBytes", store::heldBytes);
         numbers.put("scrubPasses", scrubStage::passes);
+        numbers.put("watchers", () -> gateway.watchers());
         return numbers;
     }
 

@@ -105,7 +105,7 @@ final class Proposals {
     /** Takes room for values of so many bytes if there is plenty; else {@link #takeLastRoom} decides. What sets no value always has room. */
     boolean takeRoom(long addedBytes) {
         if (encoder.count() == 0) {
-            leftBytes = raft.memoryLeftBytes();
+            leftBytes = memoryLeftBytes();
             takesOnlyDeletions = raft.takesOnlyDeletions();
         }
         boolean hasRoom = addedBytes == 0 || (leftBytes >= addedBytes && !takesOnlyDeletions);
@@ -130,6 +130,13 @@ final class Proposals {
         }
         boolean waits = use.dataBytes() + addedBytes <= use.dataBytesMax();
         return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
+    }
+
+    /** The core counts a line under way by its length, but it may be all key, and a key stands in the tree twice more. */
+    private long memoryLeftBytes() {
+        long left = raft.memoryLeftBytes();
+        MemoryUse use = raft.memoryUse();
+        return left == Long.MAX_VALUE ? left : left - 2 * (use.dataBytesMax() - use.dataBytes() - left);
     }
 
     private static long nameHash(long session, long number) {

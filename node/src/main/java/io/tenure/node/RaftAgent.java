@@ -5,6 +5,7 @@ import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.NodeStatus;
+import io.tenure.handoff.Query;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotOrder;
@@ -95,7 +96,7 @@ final class RaftAgent implements Stage {
         this.clock = clock;
         this.rings = rings;
         this.listener = listener;
-        this.requests = new ClientRequests(raft, sessions, rings.store(), rules, this::step, replies::add);
+        this.requests = new ClientRequests(raft, sessions, rings.store(), rules, clock, this::step, replies::add);
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, rings.store().appliedIndex());
         raft.step(clock.nanoTime(), rings.applied(appliedIndex));
@@ -119,7 +120,8 @@ final class RaftAgent implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        return raft.wakeAtNanos();
+        long expiryNanos = requests.wakeAtNanos();
+        return expiryNanos < raft.wakeAtNanos() && takesRequests() ? expiryNanos : raft.wakeAtNanos();
     }
 
     @Override
@@ -261,7 +263,7 @@ final class RaftAgent implements Stage {
      */
     private void takeRequests() {
         if (takesRequests()) {
-            requests.take(rings.clients(), REQUESTS_A_TURN);
+            requests.take(now, rings.clients(), REQUESTS_A_TURN);
         }
     }
 
@@ -283,6 +285,7 @@ final class RaftAgent implements Stage {
             }
         }
         sessions.onCommit(raft.commitIndex());
+        rings.time().offer(raft.durableTime());
         if (handOverPersists()) {
             // Only behind the writes: a noted commit length must not be about an entry that still waits to be replaced.
             rings.commitIndex().set(raft.commitIndex());
@@ -398,10 +401,10 @@ final class RaftAgent implements Stage {
         List<ApplyBatch.Read> reads = new ArrayList<>();
         List<Answer> verdicts = new ArrayList<>();
         for (Output.Ready ready : output.ready()) {
-            List<byte[]> keys = requests.takeReadKeys(ready.ticket());
+            Query query = requests.takeQuery(ready.ticket());
             Answer verdict = requests.takeVerdict(ready);
-            if (keys != null) {
-                reads.add(new ApplyBatch.Read(ready.ticket(), keys, ready.index()));
+            if (query != null) {
+                reads.add(new ApplyBatch.Read(ready.ticket(), query, ready.index()));
             } else if (verdict != null) {
                 verdicts.add(verdict);
             } else {
@@ -435,7 +438,9 @@ final class RaftAgent implements Stage {
                 new EntryId(index, raft.log().term(index)),
                 raft.leasePromisedMillisMax(),
                 Math.min(sessions.evictedUpTo(), index),
-                Math.min(sessions.tagsLostUpTo(), index));
+                Math.min(sessions.tagsLostUpTo(), index),
+                0,
+                raft.durableTime().millis());
         snapshots.onOrdered(header.last());
         return new SnapshotOrder(header, sessions.recordsUpTo(index));
     }

@@ -6,6 +6,7 @@ import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.ReceivedSnapshot;
+import io.tenure.handoff.TimeNote;
 import io.tenure.net.ClientRing;
 import io.tenure.node.settings.SettingsLimits;
 import io.tenure.peer.PeerInbox;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param freshness how new the data are, for readers
  * @param store what readers see, and what it takes of memory
  * @param disk how much room the disk has, as last told
+ * @param time cluster time, for the journal to note
  */
 record RaftRings(
         PeerInbox peers,
@@ -57,7 +59,8 @@ record RaftRings(
         AtomicReference<ReceivedSnapshot> received,
         AtomicReference<Freshness> freshness,
         StateMachine store,
-        AtomicReference<DiskSpace> disk) {
+        AtomicReference<DiskSpace> disk,
+        TimeNote time) {
     /** Messages of one peer that wait; a leader has at most half as many with entries in flight. */
     static final int PEER_MESSAGES_MAX = 512;
 

@@ -3,6 +3,7 @@ package io.tenure.node;
 import io.tenure.folder.Identity;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.MembersFile;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.Bell;
 import io.tenure.handoff.Inbox;
 import io.tenure.net.KnownPeers;
@@ -13,6 +14,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
 import io.tenure.repair.LostMetadata;
 import io.tenure.repair.Repair;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -50,6 +52,9 @@ final class RepairAssembly {
                     + ". This node is the only member, so nobody has a good copy. Way out: put a backup of the folder in its"
                     + " place");
         }
+        if (settings.members().size() > 1) {
+            forgetTime(settings, seams, repair);
+        }
         NodeIdentity identity = new NodeIdentity(
                 settings.clusterId(),
                 settings.nodeId(),
@@ -67,6 +72,16 @@ final class RepairAssembly {
                 inbox,
                 seams.links().connect(identity, known, inbox, completions),
                 () -> seams.afterDisk().accept(done));
+    }
+
+    /** Entries of peers come without the time of their leader, which may have gone back. The next leader or voter tells it. */
+    private static void forgetTime(Settings settings, Seams seams, Repair repair) {
+        try {
+            new TimeFile(seams.disk(), settings.nodeFolder()).delete();
+        } catch (IOException e) {
+            JournalException.closeAfter(e, repair);
+            throw JournalException.unusable(settings.nodeFolder(), e);
+        }
     }
 
     /** The only stage. */

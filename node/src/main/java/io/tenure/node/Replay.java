@@ -9,6 +9,7 @@ import io.tenure.journal.JournalLimits;
 import io.tenure.journal.JournalVisitor;
 import io.tenure.node.settings.Settings;
 import io.tenure.raft.Entry;
+import io.tenure.raft.TimeReading;
 import io.tenure.store.Applier;
 import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
@@ -31,6 +32,8 @@ final class Replay implements JournalVisitor {
     private long bytes;
     /** Of the snapshot whose values are being loaded; 0 if they are there, or there is none. */
     private long snapshotIndex;
+
+    private TimeReading snapshotTime = TimeReading.ZERO;
 
     Replay(SessionTable sessions, StateMachine store, Applier applier, Executor background) {
         this.sessions = sessions;
@@ -62,6 +65,11 @@ final class Replay implements JournalVisitor {
         return journal;
     }
 
+    /** Cluster time as far as the snapshot tells it for a log that ends in that term: under a later leader it may have gone back. */
+    TimeReading time(long lastTerm) {
+        return TimeReading.of(TimeReading.ZERO.term(), snapshotTime.term() == lastTerm ? snapshotTime.millis() : 0);
+    }
+
     /** Bytes of committed entries after the snapshot. */
     long committedBytes() {
         return committedBytes;
@@ -70,6 +78,7 @@ final class Replay implements JournalVisitor {
     @Override
     public void begin(SnapshotHeader header) {
         sessions.reset(header);
+        snapshotTime = TimeReading.of(header.last().term(), header.timeMillis());
         store.startLoad();
         store.loadSwitch(header.switchIndex());
         snapshotIndex = header.last().index();

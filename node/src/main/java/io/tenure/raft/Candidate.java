@@ -95,6 +95,10 @@ final class Candidate implements RoleState {
             return false; // of an election that this node has given up
         }
         wait.heardFrom(from);
+        if (reply.time().term() == node.log.last().term()) {
+            // Who was away while nothing was written has the whole log, but not the time.
+            node.time.catchUp(reply.time().term(), reply.time().millis());
+        }
         if (reply.granted()) {
             wait.merge(node.now, reply.oldLeases());
             votes.add(from);

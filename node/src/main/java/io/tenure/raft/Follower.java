@@ -79,6 +79,7 @@ final class Follower implements RoleState {
 
     /** AppendEntry of the leader of this term (paper, figure 2; docs/lease.md, 2); whether it fitted this log. */
     boolean onAppendEntry(int from, Message.AppendEntry message) {
+        node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
         resetElectionTimer();
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());
@@ -104,6 +105,9 @@ final class Follower implements RoleState {
         node.commitTo(Math.min(Math.max(message.leaderCommit(), confirmedCommit), verifiedIndex));
         acknowledgedIndex = acknowledgeable();
         node.send(from, reply(message.seq(), granted, true, EntryId.NONE));
+        if (verifiedIndex >= node.log.lastIndex()) {
+            node.time.catchUp(message.term(), message.timeMillis());
+        }
         if (message.echo() != null) {
             node.stamps.onEcho(message.echo(), node.appliedIndex);
         }
@@ -134,6 +138,7 @@ final class Follower implements RoleState {
 
     /** A piece of the leader's snapshot (paper, figure 13); it is of no use if this log holds what the snapshot ends with. */
     void onInstallSnapshot(int from, Message.InstallSnapshot message) {
+        node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
         resetElectionTimer();
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());

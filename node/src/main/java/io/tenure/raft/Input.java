@@ -115,6 +115,9 @@ public sealed interface Input {
     /** What this node's disk has left; plenty until told otherwise. */
     record DiskLeft(DiskRoom room) implements Input {}
 
+    /** Whether any key has a deadline, so that a leader has to count cluster time; none until told otherwise. */
+    record Deadlines(boolean any) implements Input {}
+
     /** The link to a peer closed: what was in flight may be lost. */
     record LinkLost(int peer) implements Input {}
 

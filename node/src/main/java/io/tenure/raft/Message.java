@@ -30,9 +30,17 @@ public sealed interface Message extends PeerMessage {
      *
      * @param requestTerm term of the request that this answers; replies to older requests are recognised by it
      * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/lease.md, 2)
+     * @param time cluster time as the voter knows it
      */
-    record RequestVoteReply(long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases)
-            implements Message {}
+    record RequestVoteReply(
+            long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases, TimeReading time)
+            implements Message {
+        /** Says nothing of cluster time. */
+        public RequestVoteReply(
+                long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases) {
+            this(term, preVote, granted, requestTerm, oldLeases, TimeReading.ZERO);
+        }
+    }
 
     /**
      * Replicates entries; without any it is a heartbeat. Asks for a lease promise of {@code leaseMillis} from its receipt.
@@ -43,6 +51,7 @@ public sealed interface Message extends PeerMessage {
      * @param leaseEpoch the leader's lease epoch within its term
      * @param seq the leader's number for this message, echoed in the reply; by it the leader finds the send time
      * @param echo how new the follower's data can be; null if the leader can't vouch for it
+     * @param timeMillis cluster time
      */
     record AppendEntry(
             long term,
@@ -52,8 +61,22 @@ public sealed interface Message extends PeerMessage {
             long leaseMillis,
             long leaseEpoch,
             long seq,
-            Echo echo)
+            Echo echo,
+            long timeMillis)
             implements Message {
+        /** Before cluster time has begun. */
+        public AppendEntry(
+                long term,
+                EntryId prev,
+                List<Entry> entries,
+                long leaderCommit,
+                long leaseMillis,
+                long leaseEpoch,
+                long seq,
+                Echo echo) {
+            this(term, prev, entries, leaderCommit, leaseMillis, leaseEpoch, seq, echo, 0);
+        }
+
         /** Says nothing of how new the data are. */
         public AppendEntry(
                 long term,
@@ -178,8 +201,13 @@ public sealed interface Message extends PeerMessage {
      * Sends a piece of the leader's snapshot, to a follower that lacks entries which the leader's log has no more (paper,
      * figure 13). Asks for a lease promise as {@link AppendEntry} does, so that a long transfer costs no lease.
      */
-    record InstallSnapshot(long term, SnapshotChunk chunk, long leaseMillis, long leaseEpoch, long seq)
-            implements Message {}
+    record InstallSnapshot(long term, SnapshotChunk chunk, long leaseMillis, long leaseEpoch, long seq, long timeMillis)
+            implements Message {
+        /** Before cluster time has begun. */
+        public InstallSnapshot(long term, SnapshotChunk chunk, long leaseMillis, long leaseEpoch, long seq) {
+            this(term, chunk, leaseMillis, leaseEpoch, seq, 0);
+        }
+    }
 
     /**
      * Answers {@link InstallSnapshot}: once on receipt, and once more when the piece is on disk.

@@ -53,6 +53,7 @@ final class NodeState {
     Output output = new Output();
 
     final MemoryRoom memory;
+    final ClusterTime time;
     private final RandomGenerator random;
     private final LongFunction<Entry> noOp;
 
@@ -100,6 +101,7 @@ final class NodeState {
         this.quickElection = new QuickElection(parameters, adaptiveTiming, random);
         this.stamps = new Stamps(random);
         this.memory = new MemoryRoom(parameters);
+        this.time = new ClusterTime(recovered.time());
         this.noOp = noOp;
         this.random = random;
         this.now = bootNanos;

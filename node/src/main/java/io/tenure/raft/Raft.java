@@ -51,6 +51,7 @@ public final class Raft {
     /** Takes in one thing that happened, at {@code now}, which never goes back. */
     public void step(long now, Input input) {
         node.now = now;
+        node.time.count(node.term(), now);
         if (input instanceof Input.Receive receive) {
             onMessage(receive.from(), receive.message());
         } else if (input instanceof Input.Propose propose) {
@@ -61,6 +62,8 @@ public final class Raft {
             onRead(read);
         } else if (input instanceof Input.Confirm confirm) {
             onConfirm(confirm);
+        } else if (input instanceof Input.Deadlines deadlines) {
+            node.time.setNeeded(deadlines.any());
         } else if (input instanceof Input.DiskLeft disk) {
             node.diskRoom = disk.room();
         } else if (input instanceof Input.ReadHere read) {
@@ -115,7 +118,21 @@ public final class Raft {
         }
         reads.finishTurn(role instanceof Leader);
         node.evict(role instanceof Leader leader ? leader.neededFrom() : Long.MAX_VALUE);
+        node.time.runUnder(node.time.isNeeded() ? lease() : null, node.now);
+        if (durableIndex() >= node.log.base().index()) {
+            node.time.onDurable(node.log.term(durableIndex()));
+        }
         return node.takeOutput();
+    }
+
+    /** Cluster time as of the last step, rounded down; a follower's lags. */
+    public long timeMillis() {
+        return node.time.reading().millis();
+    }
+
+    /** What a restart may go on from. If it is less than what is noted, it must be noted before the next {@link #takePersist} is written. */
+    public TimeReading durableTime() {
+        return node.time.durable();
     }
 
     /** Last entry of the snapshot that took the place of the log last; null if none has since this node started. */
@@ -471,6 +488,7 @@ public final class Raft {
     private void stepDown(Leader leader) {
         node.event(Event.Kind.STEPPING_DOWN, node.self(), node.term());
         leader.end();
+        node.time.runUnder(null, node.now);
         node.leader = NO_LEADER;
         role = new Follower(node);
         handover.onStepDown();

@@ -52,7 +52,12 @@ final class Replication {
         node.send(
                 follower.peer,
                 new Message.InstallSnapshot(
-                        node.term(), chunk, leaseMillis, lease.epoch(), lease.seqFor(node.now, leaseMillis)));
+                        node.term(),
+                        chunk,
+                        leaseMillis,
+                        lease.epoch(),
+                        lease.seqFor(node.now, leaseMillis),
+                        node.time.reading().millis()));
     }
 
     /** Sends what the follower lacks, as far as its window allows; whether anything was sent. */
@@ -133,7 +138,8 @@ final class Replication {
                         leaseMillis,
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
-                        stamp > 0 && vouches.getAsBoolean() ? new Message.Echo(stamp, node.commitIndex()) : null));
+                        stamp > 0 && vouches.getAsBoolean() ? new Message.Echo(stamp, node.commitIndex()) : null,
+                        node.time.reading().millis()));
     }
 
     /** No promise is asked for before the term is open, and none while leadership is on its way to another node. */

@@ -74,7 +74,10 @@ final class Voter {
         }
         node.event(granted ? Event.Kind.VOTE_GRANTED : Event.Kind.VOTE_DENIED, from, request.term());
         List<OldLease> oldLeases = node.promises.remaining(node.now);
-        node.send(from, new Message.RequestVoteReply(node.term(), false, granted, request.term(), oldLeases));
+        node.send(
+                from,
+                new Message.RequestVoteReply(
+                        node.term(), false, granted, request.term(), oldLeases, node.time.reading()));
         return granted;
     }
 

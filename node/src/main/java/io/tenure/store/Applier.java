@@ -6,6 +6,7 @@ import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Inbox;
+import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotTask;
@@ -15,6 +16,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -26,6 +28,9 @@ public final class Applier implements Stage {
 
     /** Answers are copies, which wait for the network. */
     private static final long READ_BYTES_A_TURN = 8 << 20;
+    /** What a key of a scan counts beside its bytes: a small request brings a thousand, and heartbeats wait for them. */
+    private static final long SCANNED_KEY_BYTES = 256;
+
     /** Entries whose keys are looked for together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
@@ -194,17 +199,48 @@ public final class Applier implements Stage {
         if (readBytes > READ_BYTES_A_TURN) {
             return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
         }
-        List<byte[]> found = new ArrayList<>(read.keys().size());
+        return read.query() instanceof Query.Scan scan
+                ? scan(batch, read.ticket(), scan)
+                : find(batch, read.ticket(), ((Query.Keys) read.query()).keys());
+    }
+
+    private Answer scan(ApplyBatch batch, long ticket, Query.Scan scan) {
+        KeyTree tree = store.keys();
+        int from = tree.rank(scan.span().start());
+        int to = scan.span().end() == null
+                ? tree.size()
+                : Math.max(from, tree.rank(scan.span().end()));
+        int count = Math.min(scan.limit(), to - from);
+        List<byte[]> keys = scan.reverse() ? tree.keys(to - count, to) : tree.keys(from, from + count);
+        if (scan.reverse()) {
+            Collections.reverse(keys);
+        }
+        List<byte[]> found = new ArrayList<>(count);
+        long pageBytes = 0;
+        for (byte[] key : keys) {
+            byte[] keyValue = scan.keysOnly() ? store.findStamped(key) : store.find(key);
+            pageBytes += key.length + KeyValue.valueLength(keyValue);
+            if (pageBytes > Limits.PAGE_BYTES_MAX && !found.isEmpty()) {
+                break;
+            }
+            found.add(keyValue);
+        }
+        readBytes += pageBytes + count * SCANNED_KEY_BYTES;
+        return new Answer.Page(ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from);
+    }
+
+    private Answer find(ApplyBatch batch, long ticket, List<byte[]> keys) {
+        List<byte[]> found = new ArrayList<>(keys.size());
         long bytesBefore = readBytes;
-        for (byte[] key : read.keys()) {
+        for (byte[] key : keys) {
             byte[] keyValue = store.find(key);
             found.add(keyValue);
             readBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
             if (readBytes - bytesBefore > Limits.ANSWER_BYTES_MAX) {
-                return new Answer.Invalid(read.ticket(), Limits.ANSWER_TOO_LARGE);
+                return new Answer.Invalid(ticket, Limits.ANSWER_TOO_LARGE);
             }
         }
-        return new Reply(read.ticket(), Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
+        return new Reply(ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
     }
 
     private void apply(long index, Entry entry) {

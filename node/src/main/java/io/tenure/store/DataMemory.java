@@ -16,4 +16,7 @@ public interface DataMemory {
 
     /** Whether the key has a value of that length or more, so that the next one adds nothing. */
     boolean holdsAsLong(byte[] key, int valueLength);
+
+    /** What a key of so many bytes adds when it gets a deadline. */
+    long deadlineBytes(int keyLength);
 }

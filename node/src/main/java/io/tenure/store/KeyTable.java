@@ -41,6 +41,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@link #get}, finds all that was set before.
  */
 final class KeyTable {
+    /** In the place of the deadline of a key that was not there. */
+    static final long ABSENT = -1;
+
     /** More living keys make two buckets of one. */
     private static final int SPLIT_KEYS = 1 << 10;
     /** Of the memory, for each key that is expected: a number that is wrong by damage must not fill it with empty slots. */
@@ -95,6 +98,7 @@ final class KeyTable {
 
     private long slotCount;
     private long dataBytes;
+    private long sharedBytes;
 
     /** Makes an empty table for as much as anybody wants. */
     KeyTable() {
@@ -106,6 +110,11 @@ final class KeyTable {
         this.bounds = bounds;
         this.hashing = hashing;
         clear();
+    }
+
+    /** So much of the memory for data is taken by others. */
+    void share(long bytes) {
+        sharedBytes = bytes;
     }
 
     /** Whether cleaning waits for as long as there is memory. */
@@ -256,10 +265,10 @@ final class KeyTable {
         unusedLoads += loaded;
     }
 
-    /** Sets the key of a {@link KeyValue}, whose hash is {@code hash}. */
-    void set(long hash, byte[] keyValue) {
+    /** Sets the key of a {@link KeyValue}, whose hash is {@code hash}; returns as the other {@code set}. */
+    long set(long hash, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
-        set(
+        return set(
                 hash,
                 keyValue,
                 KeyValue.keyStart(),
@@ -270,8 +279,8 @@ final class KeyTable {
                 KeyValue.deadlineMillis(keyValue));
     }
 
-    /** Sets a key, whose hash is {@code hash}; it and its value lie in {@code bytes}. */
-    void set(
+    /** Sets a key, whose hash is {@code hash}; it and its value lie in {@code bytes}. Returns its deadline before, or {@link #ABSENT}. */
+    long set(
             long hash,
             byte[] bytes,
             int keyStart,
@@ -292,10 +301,13 @@ final class KeyTable {
         long place = slabs.append(
                 bytes, keyStart, keyEnd - keyStart, valueStart, valueEnd - valueStart, revision, deadlineMillis);
         dataBytes += dataBytesOf(keyEnd - keyStart, valueEnd - valueStart + Slabs.deadlineBytes(deadlineMillis));
+        long deadlineBefore = ABSENT;
         if (slot != Bucket.EMPTY) {
+            long old = Bucket.placeIn(slot);
+            deadlineBefore = Slabs.deadlineMillis(slabs.slabOf(old), slabs.offsetOf(old));
             keepForImages(bucket, hash);
             bucket.replace(at, place);
-            drop(Bucket.placeIn(slot));
+            drop(old);
         } else {
             if (free < 0 && !bucket.hasRoom()) {
                 bucket = withRoom(bucket, hash);
@@ -306,6 +318,7 @@ final class KeyTable {
             size++;
         }
         cleanForWrite();
+        return deadlineBefore;
     }
 
     private void cleanForWrite() {
@@ -358,7 +371,7 @@ final class KeyTable {
      */
     boolean cleanSome() {
         noteImages();
-        long leftBytes = bounds.dataBytesMax() - dataBytes;
+        long leftBytes = bounds.dataBytesMax() - dataBytes - sharedBytes;
         // What is counted as data has the usual slack in it.
         long spareBytes = cleaningWaits
                 ? leftBytes + Math.min(leftBytes, slabs.usualSlackBytes())

@@ -170,12 +170,20 @@ final class Slabs {
         return copyOut(slab, offset, false);
     }
 
+    /** Of the record; 0 if it has none. */
+    static long deadlineMillis(byte[] slab, int offset) {
+        if (((long) LONGS.get(slab, offset + UNIT_BYTES) & DEADLINE_BIT) == 0) {
+            return 0;
+        }
+        return (long) LONGS.get(
+                slab, offset + HEADER_BYTES + keyLength(slab, offset) + valueLength(slab, offset) - Long.BYTES);
+    }
+
     private static byte[] copyOut(byte[] slab, int offset, boolean withValue) {
         long stamp = (long) LONGS.get(slab, offset + UNIT_BYTES);
-        boolean hasDeadline = (stamp & DEADLINE_BIT) != 0;
+        long deadlineMillis = deadlineMillis(slab, offset);
         int keyLength = keyLength(slab, offset);
-        int valueLength = valueLength(slab, offset) - (hasDeadline ? Long.BYTES : 0);
-        long deadlineMillis = hasDeadline ? (long) LONGS.get(slab, offset + HEADER_BYTES + keyLength + valueLength) : 0;
+        int valueLength = valueLength(slab, offset) - deadlineBytes(deadlineMillis);
         return KeyValue.stamp(
                 KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength, withValue ? valueLength : 0),
                 stamp & ~DEADLINE_BIT,

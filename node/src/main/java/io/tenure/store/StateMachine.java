@@ -7,6 +7,7 @@ import io.tenure.entry.LineParser;
 import io.tenure.handoff.SnapshotValues;
 import io.tenure.handoff.StoreReader;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -25,6 +26,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     private final MemoryBounds bounds;
     private final KeyTable values;
+    private KeyTree keys = new KeyTree();
+    private final Deadlines deadlines = new Deadlines();
     private final EscapeSample escapes = new EscapeSample();
     private final AtomicLong transactionMark = new AtomicLong();
     private volatile long appliedIndex;
@@ -41,6 +44,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** As of the applied index, or later. */
     private volatile long dataBytes;
 
+    private volatile long recordBytes;
     private volatile long besideBytes;
     private volatile long heldBytes;
     private volatile boolean owesCleaning;
@@ -76,7 +80,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     @Override
     public long addedBytes(int keyLength, int valueLength) {
-        return KeyTable.dataBytesOf(keyLength, valueLength);
+        return KeyTable.dataBytesOf(keyLength, valueLength) + KeyTree.dataBytesOf(keyLength);
+    }
+
+    @Override
+    public long deadlineBytes(int keyLength) {
+        return Long.BYTES + KeyTree.dataBytesOf(Long.BYTES + keyLength);
     }
 
     @Override
@@ -84,14 +93,18 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return valueLength(key) >= valueLength;
     }
 
-    /** What slabs and slots take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
+    /** What slabs, slots and trees take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
     public long heldBytes() {
         return heldBytes;
     }
 
     /** Whether more is held now than this node's memory can, without what growing takes. By whoever sets values. */
     public boolean isOverfull() {
-        return values.heldBytes() > bounds.heldBytesMax();
+        return countHeldBytes() > bounds.heldBytesMax();
+    }
+
+    private long countHeldBytes() {
+        return values.heldBytes() + keys.heldBytes() + deadlines.heldBytes();
     }
 
     /** A long log is applied from now on. Cleaning waits while there is memory: later the slabs are emptier. */
@@ -128,9 +141,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** Tells readers what is held now. By whoever sets values. */
     void countMemory() {
-        dataBytes = values.dataBytes();
+        long treeBytes = keys.dataBytes() + deadlines.dataBytes();
+        values.share(treeBytes);
+        dataBytes = values.dataBytes() + treeBytes;
+        recordBytes = values.dataBytes();
         besideBytes = values.besideBytes();
-        heldBytes = values.heldBytes();
+        heldBytes = countHeldBytes();
     }
 
     @Override
@@ -170,7 +186,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     /** About what a snapshot would take of a disk. Any thread. */
     public long snapshotBytes() {
-        return (long) (dataBytes * escapes.growth());
+        return (long) (recordBytes * escapes.growth());
     }
 
     @Override
@@ -202,6 +218,16 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** Whether a snapshot is being loaded. */
     boolean isLoading() {
         return appliedIndex == LOADING;
+    }
+
+    /** Which keys expire when. */
+    public Deadlines deadlines() {
+        return deadlines;
+    }
+
+    /** All keys in order, to look at. Applier's thread. */
+    KeyTree keys() {
+        return keys;
     }
 
     /** Keys held. */
@@ -237,11 +263,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private void change(long keyHash, LineParser line) {
         switch (line.change()) {
             case SET -> line.giveKeyValue(keyHash, this);
-            case DEL -> values.delete(keyHash, KeyValue.keyBytes(line.keyValue()));
+            case DEL -> delete(keyHash, KeyValue.keyBytes(line.keyValue()));
             case EXPIRE -> {
                 byte[] found = values.get(keyHash, KeyValue.keyBytes(line.keyValue()));
                 if (found != null) {
-                    values.set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), line.deadlineMillis()));
+                    set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), line.deadlineMillis()));
                 }
             }
             default -> throw new IllegalArgumentException(line.change() + " changes no key");
@@ -253,7 +279,37 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
             long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis) {
         escapes.onField(bytes, keyStart, keyEnd);
         escapes.onField(bytes, valueStart, valueEnd);
-        values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
+        long before = values.set(keyHash, bytes, keyStart, keyEnd, valueStart, valueEnd, revision, deadlineMillis);
+        order(bytes, keyStart, keyEnd, before, deadlineMillis);
+    }
+
+    private void set(long keyHash, byte[] keyValue) {
+        long before = values.set(keyHash, keyValue);
+        order(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue), before, KeyValue.deadlineMillis(keyValue));
+    }
+
+    /** A key that was there and keeps its deadline touches no tree. */
+    private void order(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
+        boolean isNew = deadlineBefore == KeyTable.ABSENT;
+        if (isNew) {
+            keys.add(bytes, keyStart, keyEnd);
+        }
+        long before = isNew ? Deadlines.NONE : deadlineBefore;
+        if (before != deadlineMillis) {
+            deadlines.move(Arrays.copyOfRange(bytes, keyStart, keyEnd), before, deadlineMillis);
+        }
+    }
+
+    private void delete(long keyHash, byte[] key) {
+        byte[] found = values.getStamped(keyHash, key);
+        if (found == null) {
+            return;
+        }
+        values.delete(keyHash, key);
+        keys.remove(key);
+        if (KeyValue.deadlineMillis(found) != Deadlines.NONE) {
+            deadlines.move(key, KeyValue.deadlineMillis(found), Deadlines.NONE);
+        }
     }
 
     /** Has the memory near that {@link #set} of these hashes needs; see {@link KeyTable#prefetch}. */
@@ -282,6 +338,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loads.incrementAndGet();
         loadedCount = 0;
         values.clear();
+        keys = new KeyTree();
+        deadlines.clear();
     }
 
     /** About so many values are to be loaded; before the first one. */
@@ -306,7 +364,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
         prefetch(loadedHashes, loadedCount);
         for (int i = 0; i < loadedCount; i++) {
-            values.set(loadedHashes[i], loaded[i]);
+            set(loadedHashes[i], loaded[i]);
             loaded[i] = null;
         }
         loadedCount = 0;

@@ -18,7 +18,7 @@ public final class Resend {
         boolean held = receipt.kind() != Receipt.Kind.FAILED;
         boolean changed = held && receipt.kind() != Receipt.Kind.UNCHANGED;
         Verdict.Step only = held && request.getStepsCount() == 1 ? recall(request.getSteps(0), changed, receipt) : null;
-        return new Verdict(held, changed, true, only == null, 0, null, only == null ? List.of() : List.of(only));
+        return new Verdict(held, changed, true, only == null, 0, null, only == null ? List.of() : List.of(only), 0);
     }
 
     private static Verdict.Step recall(KeyStep step, boolean changed, Receipt receipt) {

@@ -7,6 +7,7 @@ import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
 import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
+import io.tenure.store.Deadlines;
 import io.tenure.store.StateMachine;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -117,6 +118,14 @@ public final class Tip {
     byte[] findStamped(ByteString key) {
         Pending found = pending.get(key);
         return found == null ? store.findStamped(key.toByteArray()) : found.keyValue;
+    }
+
+    /** Whether the key is there with a deadline that has come. */
+    public boolean isOverdue(ByteString key, long nowMillis) {
+        byte[] found = findStamped(key);
+        return found != null
+                && KeyValue.deadlineMillis(found) != Deadlines.NONE
+                && KeyValue.deadlineMillis(found) <= nowMillis;
     }
 
     /** Of a key that is there, in bytes. */

@@ -21,8 +21,6 @@ import java.util.Map;
 
 /** One transaction, played on the {@link Tip} without changing it: what its client is told, and what the log is to say. */
 public final class Trial {
-    /** Cluster time. No leader counts it, so deadlines are kept and told, and none comes. */
-    private static final long NOW_MILLIS = 0;
 
     /** Of all values that are copied on the way, which holds up the core. */
     private static final long COPIED_BYTES_MAX = 64 << 20;
@@ -42,6 +40,7 @@ public final class Trial {
     private final TransactionRequest request;
     private final Tip tip;
     private final int valueBytesMax;
+    private final long nowMillis;
     private final Map<ByteString, Draft> drafts = new LinkedHashMap<>();
     private final List<Change> changes = new ArrayList<>(1);
     private final Verdict verdict;
@@ -56,8 +55,9 @@ public final class Trial {
 
     private byte[] found;
 
-    /** Judges a well-formed request by a tip that has caught up. */
-    public Trial(TransactionRequest request, Tip tip, int valueBytesMax) throws TooLargeException {
+    /** Judges a well-formed request by a tip that has caught up; its deadlines count from {@code nowMillis} of cluster time. */
+    public Trial(TransactionRequest request, Tip tip, int valueBytesMax, long nowMillis) throws TooLargeException {
+        this.nowMillis = nowMillis;
         this.request = request;
         this.tip = tip;
         this.valueBytesMax = valueBytesMax;
@@ -84,9 +84,9 @@ public final class Trial {
         return restsOnIndex;
     }
 
-    /** What the values that it sets take of memory; 0 if it sets none. */
+    /** What the values and the first deadlines that it sets take of memory; 0 if it sets none. */
     public long addedBytes(DataMemory memory) {
-        long bytes = 0;
+        long bytes = deadlineBytes(memory);
         for (Change change : changes) {
             if (change.operation() == Operation.SET) {
                 bytes += memory.addedBytes(
@@ -98,7 +98,7 @@ public final class Trial {
 
     /** Whether its keys take more memory afterwards than before. */
     public boolean grows(DataMemory memory) {
-        long bytes = 0;
+        long bytes = deadlineBytes(memory);
         for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
             Draft draft = each.getValue();
             int keyLength = each.getKey().size();
@@ -106,6 +106,16 @@ public final class Trial {
             bytes -= draft.wasPresent ? memory.addedBytes(keyLength, tip.valueLength(each.getKey())) : 0;
         }
         return bytes > 0;
+    }
+
+    private long deadlineBytes(DataMemory memory) {
+        long bytes = 0;
+        for (Draft draft : drafts.values()) {
+            if (draft.deadlineBefore == 0 && deadline(draft.after) != 0) {
+                bytes += memory.deadlineBytes(KeyValue.keyLength(draft.after));
+            }
+        }
+        return bytes;
     }
 
     /** To set or delete a key, by presence or revision, its value need not be copied. */
@@ -151,13 +161,13 @@ public final class Trial {
         }
         drafts.forEach(this::addChange);
         checkWritten();
-        return new Verdict(true, !changes.isEmpty(), isSettled(), false, 0, null, steps);
+        return new Verdict(true, !changes.isEmpty(), isSettled(), false, 0, null, steps, nowMillis);
     }
 
     private Verdict failed(int at, ByteString key) throws TooLargeException {
         byte[] present = tip.find(key);
         countCopy(present);
-        return new Verdict(false, false, isSettled(), false, at, version(present), List.of());
+        return new Verdict(false, false, isSettled(), false, at, version(present), List.of(), nowMillis);
     }
 
     /** Its place; -1 if all hold. */
@@ -235,16 +245,17 @@ public final class Trial {
     }
 
     /** 0 for none, -1 for one that does not lie ahead. */
-    private static long nextDeadline(KeyStep step, long present) throws TooLargeException {
+    private long nextDeadline(KeyStep step, long present) throws TooLargeException {
         if (!step.hasMillisFromNow() && !(step.hasMillisLater() && present > 0)) {
             return 0;
         }
-        long from = step.hasMillisFromNow() ? NOW_MILLIS : present;
+        long from = step.hasMillisFromNow() ? nowMillis : present;
         long millis = step.hasMillisFromNow() ? step.getMillisFromNow() : step.getMillisLater();
         if (millis > Long.MAX_VALUE - from) {
             throw new TooLargeException("a deadline beyond " + Long.MAX_VALUE + " ms");
         }
-        return from + millis > NOW_MILLIS ? from + millis : -1;
+        boolean isNoSooner = step.hasMillisLater() && millis >= 0;
+        return isNoSooner || from + millis > nowMillis ? from + millis : -1;
     }
 
     private byte[] made(ByteString key, ByteString value, long deadlineMillis) throws TooLargeException {

@@ -17,9 +17,12 @@ import io.tenure.entry.IndexRecord;
 import io.tenure.entry.LineEncoder;
 import io.tenure.folder.FormatsFile;
 import io.tenure.folder.SnapshotFileTest;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.DiskSpace;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.SnapshotHeader;
+import io.tenure.handoff.TimeNote;
 import io.tenure.handoff.WrittenSnapshot;
 import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerRepairs;
@@ -29,6 +32,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
+import io.tenure.raft.TimeReading;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,6 +77,11 @@ final class DiskFullTest {
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, FOLDER)),
+                new LogAgent.KeySeams(
+                        new TimeNote(TimeReading.ZERO, () -> {}),
+                        new TimeFile(disk, FOLDER),
+                        new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        read -> {}),
                 new DiskWatch(disk, FOLDER, () -> nowNanos, RESERVE_BYTES, () -> 0, spaces::add));
     }
 

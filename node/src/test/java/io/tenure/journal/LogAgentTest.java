@@ -13,13 +13,17 @@ import io.tenure.disk.CrashDisk.Unforced;
 import io.tenure.entry.IndexRecord;
 import io.tenure.folder.DamagedException;
 import io.tenure.folder.FormatsFile;
+import io.tenure.folder.TimeFile;
 import io.tenure.handoff.DiskSpace;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
+import io.tenure.handoff.TimeNote;
 import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
+import io.tenure.raft.TimeReading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +45,7 @@ final class LogAgentTest {
     private final List<Input.Fetched> fetched = new ArrayList<>();
     private long nowNanos = Long.MAX_VALUE - 7;
     private long commit;
+    private final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});
     private Journal journal = JournalFixture.open(disk);
     private LogAgent agent = agent(() -> commit);
 
@@ -61,7 +66,20 @@ final class LogAgentTest {
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, FOLDER)),
+                new LogAgent.KeySeams(
+                        new TimeNote(TimeReading.ZERO, () -> {}), new TimeFile(disk, FOLDER), history, history::answer),
                 new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
+    }
+
+    @Test
+    void watchesAreReadNothingThatMayYetBeReplaced() {
+        persists.offer(append(1, 1, set(1, 0)));
+        persists.offer(append(2, 2, set(2, 0)));
+        for (commit = 0; commit <= 3; commit++) {
+            history.ask(1);
+            agent.doWork();
+            assertThat(history.takeAnswer().entries()).hasSize((int) Math.min(2, commit));
+        }
     }
 
     @Test

@@ -12,10 +12,12 @@ import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
+import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
 import java.util.List;
 import java.util.Map;
@@ -274,7 +276,25 @@ class ClientGatewayTest {
         return Stream.of(
                 Arguments.of(
                         ClientRequest.newBuilder().setId(1).build(),
-                        "a request needs an operation: set, get, transaction, get_many, open_session, transfer or status"),
+                        "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer or status"),
+                Arguments.of(
+                        ClientRequest.newBuilder()
+                                .setId(1)
+                                .setScan(ScanRequest.newBuilder().setLimit(-1))
+                                .build(),
+                        "a page of 4294967295 keys; at most 1000 are allowed"),
+                Arguments.of(
+                        ClientRequest.newBuilder()
+                                .setId(1)
+                                .setWatch(WatchRequest.newBuilder().setWaitMillis(1001))
+                                .build(),
+                        "wait_millis 1001 is not in 1..1000"),
+                Arguments.of(
+                        ClientRequest.newBuilder()
+                                .setId(1)
+                                .setWatch(WatchRequest.newBuilder().setAfterIndex(-1))
+                                .build(),
+                        "after_index -1 is no index of a log"),
                 Arguments.of(get(1, "k".repeat(4097)), "a key of 4097 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "k".repeat(5000), "v", 1), "a key of 5000 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "ü".repeat(2049), "v", 1), "a key of 4098 bytes; at most 4096 are allowed"),

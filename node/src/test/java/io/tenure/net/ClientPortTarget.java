@@ -11,6 +11,7 @@ import io.tenure.raft.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Bytes on a connection to node 1's client port: the first says whether a good handshake goes before them and whether the
@@ -63,7 +64,11 @@ public final class ClientPortTarget {
         boolean more = true;
         while (more) {
             fixture.drainRing();
-            more = !fixture.tickets.isEmpty();
+            more = !fixture.tickets.isEmpty() || fixture.gateway.watchers() > 0;
+            if (fixture.gateway.watchers() > 0) {
+                fixture.nowNanos += TimeUnit.MILLISECONDS.toNanos(Limits.WATCH_WAIT_MILLIS_MAX);
+                fixture.gateway.doWork();
+            }
             while (!fixture.tickets.isEmpty()) {
                 fixture.reply(OUTCOMES[choices.below(OUTCOMES.length)], 12, 77, "value");
             }

@@ -5,9 +5,11 @@ import io.tenure.entry.KeyValue;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Doorbell;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.PlacementBoard;
+import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.StoreReader;
 import io.tenure.protocol.HostPort;
@@ -52,7 +54,7 @@ final class GatewayFixture {
     final ClientRing ring;
     final Inbox<Answer> replies;
     final ClientGateway gateway;
-    final long nowNanos = 1_000_000_000;
+    long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementBoard board = new PlacementBoard();
     int coreBellRings;
@@ -117,7 +119,8 @@ final class GatewayFixture {
                 () -> nowNanos,
                 board,
                 () -> "",
-                Map.of("answers", () -> 42));
+                Map.of("answers", () -> 42),
+                new HistoryFeed(2 << 20, () -> {}, () -> {}));
         gateway = new ClientGateway(
                 CLUSTER,
                 leaseRead,
@@ -168,10 +171,13 @@ final class GatewayFixture {
                     }
 
                     @Override
-                    public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
-                        String key = keys.stream()
-                                .map(each -> new String(each, StandardCharsets.UTF_8))
-                                .collect(Collectors.joining(" "));
+                    public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
+                        String key = (query instanceof Query.Scan scan
+                                        ? List.of(scan.span().start())
+                                        : ((Query.Keys) query).keys())
+                                .stream()
+                                        .map(each -> new String(each, StandardCharsets.UTF_8))
+                                        .collect(Collectors.joining(" "));
                         took(ticket);
                         taken.add("READ " + key + " " + mode + (leastIndex == 0 ? "" : " AT " + leastIndex));
                     }

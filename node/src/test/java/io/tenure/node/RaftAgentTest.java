@@ -10,6 +10,7 @@ import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.PlacementBoard;
 import io.tenure.handoff.Reply;
+import io.tenure.handoff.TimeNote;
 import io.tenure.net.ClientRing;
 import io.tenure.net.Write;
 import io.tenure.node.dump.NodeListener;
@@ -32,6 +33,7 @@ import io.tenure.raft.Persist;
 import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
+import io.tenure.raft.TimeReading;
 import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
 import java.util.ArrayList;
@@ -212,7 +214,8 @@ final class RaftAgentTest {
                 new AtomicReference<>(),
                 new AtomicReference<>(),
                 new StateMachine(),
-                new AtomicReference<>(DiskSpace.UNKNOWN));
+                new AtomicReference<>(DiskSpace.UNKNOWN),
+                new TimeNote(TimeReading.ZERO, () -> {}));
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
         TransactionRules rules =

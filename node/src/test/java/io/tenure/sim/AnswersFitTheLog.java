@@ -3,12 +3,17 @@ package io.tenure.sim;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.WriteId;
 import io.tenure.entry.SessionTag;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +57,11 @@ final class AnswersFitTheLog extends Invariant {
             explain(
                     askedFloor,
                     index,
-                    at -> fits(request, model.play(request, at, index).reply(), told),
+                    at -> fits(request, play(request, at, at, index, told).reply(), told),
                     () -> request + " -> " + told);
             return;
         }
-        KeyModel.Played played = model.play(request, index - 1, index);
+        KeyModel.Played played = play(request, index - 1, index, index, told);
         require(
                 fits(request, played.reply(), told),
                 "{} at {} was told {}, not {}",
@@ -65,6 +70,65 @@ final class AnswersFitTheLog extends Invariant {
                 told,
                 played.reply());
         onWritten(askedFloor, index, played.after());
+    }
+
+    /**
+     * The answer to a resend does not tell the time. Then any will do by which a deadline that it asks for is one that the log has at
+     * {@code afterIndex}, or that it compares with.
+     */
+    private KeyModel.Played play(
+            TransactionRequest request, long index, long afterIndex, long revision, TransactionReply told) {
+        if (told.getTimeMillis() > 0) {
+            return model.play(request, index, revision, told.getTimeMillis());
+        }
+        for (long millis : possibleTimes(request, afterIndex)) {
+            KeyModel.Played played = model.play(request, index, revision, millis);
+            if (fits(request, played.reply(), told)
+                    && played.after().entrySet().stream()
+                            .allMatch(
+                                    each -> model.at(each.getKey(), afterIndex).equals(each.getValue()))) {
+                return played;
+            }
+        }
+        return model.play(request, index, revision, SimTransactions.LONG_MILLIS / 2);
+    }
+
+    private List<Long> possibleTimes(TransactionRequest request, long afterIndex) {
+        List<Long> times = new ArrayList<>();
+        long laterMax = request.getStepsList().stream()
+                .mapToLong(step -> Math.max(0, step.getMillisLater()))
+                .sum();
+        for (KeyStep step : request.getStepsList()) {
+            for (long later = 0; later <= laterMax && step.hasMillisFromNow(); later++) {
+                long millis = step.getMillisFromNow() + later;
+                times.add(model.at(step.getKey(), afterIndex).getDeadlineMillis() - millis);
+                request.getStepsList()
+                        .forEach(other -> other.getConditionsList()
+                                .forEach(condition -> times.add(condition.getDeadlineMillis() - millis)));
+            }
+        }
+        times.removeIf(millis -> millis <= 0);
+        return times;
+    }
+
+    /** A page is the state at the very index that it tells. */
+    void onScanned(ScanRequest request, long askedFloor, long index, ScanReply told) {
+        require(
+                index >= askedFloor && index <= committed.lastIndex(),
+                "a page of index {}, asked at {}",
+                index,
+                askedFloor);
+        List<KeyState> all = new ArrayList<>(model.scan(request.getSpan(), index));
+        if (request.getReverse()) {
+            Collections.reverse(all);
+        }
+        ScanReply.Builder expected = ScanReply.newBuilder()
+                .setCount(all.size())
+                .addAllKeys(all.subList(0, Math.min(all.size(), request.getLimit())));
+        if (request.getKeysOnly()) {
+            expected.getKeysBuilderList().forEach(key -> key.getVersionBuilder().setValue(ByteString.EMPTY));
+        }
+        require(expected.build().equals(told), "{} at {} was told {}, not {}", request, index, told, expected);
     }
 
     /** A write is done at {@code index}, and should have left that. */
@@ -106,7 +170,8 @@ final class AnswersFitTheLog extends Invariant {
     }
 
     private static boolean fits(TransactionRequest request, TransactionReply expected, TransactionReply told) {
-        TransactionReply.Builder known = expected.toBuilder().setSettled(told.getSettled());
+        TransactionReply.Builder known =
+                expected.toBuilder().setSettled(told.getSettled()).setTimeMillis(told.getTimeMillis());
         if (told.getForgotten() && !mustBeRemembered(request, expected)) {
             known.setForgotten(true).clearSteps().clearFailedAt().clearFailedKey();
         } else if (told.getStepsCount() == 1

@@ -171,6 +171,9 @@ final class EndState {
         if (node.raft.isRejoining()) {
             return " rejoins";
         }
+        if (!node.store.deadlines().due(node.raft.timeMillis(), null, 1).isEmpty()) {
+            return " has keys that are overdue";
+        }
         if (last != nodes.get(0).log.lastIndex() || node.raft.durableIndex() != last) {
             return " has " + last + " entries, " + node.raft.durableIndex() + " of them on its disk, and "
                     + nodes.get(0) + " has " + nodes.get(0).log.lastIndex();

@@ -2,6 +2,8 @@ package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepKind;
@@ -14,6 +16,8 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +36,7 @@ final class KeyModel {
     record Played(TransactionReply reply, Map<ByteString, KeyVersion> after) {}
 
     private final Map<ByteString, TreeMap<Long, KeyVersion>> versions = new LinkedHashMap<>();
+    private final TreeMap<Long, List<KeyState>> changes = new TreeMap<>();
     private long switchIndex;
 
     /** Takes in the next line. */
@@ -46,6 +51,15 @@ final class KeyModel {
                 ByteString key = unescape(words.remove());
                 KeyVersion after = after(verb, words, at(key, index), index);
                 versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
+                if (!verb.equals("EXPIRE")) {
+                    changes.computeIfAbsent(index, unused -> new ArrayList<>())
+                            .add(state(
+                                    key,
+                                    after.toBuilder()
+                                            .setRevision(index)
+                                            .clearDeadlineMillis()
+                                            .build()));
+                }
             }
         }
     }
@@ -96,8 +110,39 @@ final class KeyModel {
         return newest.getValue().toBuilder().setRevision(revision).build();
     }
 
-    /** Plays it on the state at {@code index}; what it sets gets {@code revision}. */
-    Played play(TransactionRequest request, long index, long revision) {
+    /** The newest line up to {@code index} that touches the key. */
+    long touchedAt(ByteString key, long index) {
+        return versions.get(key).floorKey(index);
+    }
+
+    /** The keys of a span that were there, in order. */
+    List<KeyState> scan(KeySpan span, long index) {
+        return keys().stream()
+                .filter(key -> contains(span, key) && at(key, index).hasValue())
+                .sorted(ByteString.unsignedLexicographicalComparator())
+                .map(key -> state(key, at(key, index)))
+                .toList();
+    }
+
+    /** What happened in a span after one index and up to another. */
+    List<KeyState> changes(KeySpan span, long afterIndex, long index) {
+        return changes.subMap(afterIndex, false, index, true).values().stream()
+                .flatMap(List::stream)
+                .filter(change -> contains(span, change.getKey()))
+                .toList();
+    }
+
+    private static boolean contains(KeySpan span, ByteString key) {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        return order.compare(span.getStart(), key) <= 0 && (!span.hasEnd() || order.compare(key, span.getEnd()) < 0);
+    }
+
+    private static KeyState state(ByteString key, KeyVersion version) {
+        return KeyState.newBuilder().setKey(key).setVersion(version).build();
+    }
+
+    /** Plays it on the state at {@code index}, at that cluster time; what it sets gets {@code revision}. */
+    Played play(TransactionRequest request, long index, long revision, long nowMillis) {
         Map<ByteString, KeyVersion> after = new HashMap<>();
         Set<ByteString> written = new HashSet<>();
         Predicate<KeyCondition> holds = condition -> holds(
@@ -114,7 +159,7 @@ final class KeyModel {
             KeyVersion before = after.getOrDefault(step.getKey(), at(step.getKey(), index));
             KeyVersion next = null;
             if (step.getConditionsList().stream().allMatch(holds)) {
-                next = take(step, before, revision);
+                next = take(step, before, revision, nowMillis);
                 if (next == null && !step.getSkipIfNoSum()) {
                     return failed(request.getConditionsCount() + reply.getStepsCount(), at(step.getKey(), index));
                 }
@@ -155,12 +200,13 @@ final class KeyModel {
     }
 
     /** Null if there is no sum. */
-    private static KeyVersion take(KeyStep step, KeyVersion before, long revision) {
+    private static KeyVersion take(KeyStep step, KeyVersion before, long revision, long nowMillis) {
         long kept = before.getDeadlineMillis();
         boolean hasDeadline = step.hasMillisFromNow() || (step.hasMillisLater() && kept > 0);
-        long deadline =
-                !hasDeadline ? 0 : step.hasMillisFromNow() ? step.getMillisFromNow() : kept + step.getMillisLater();
-        if (hasDeadline && deadline <= 0) {
+        long deadline = !hasDeadline
+                ? 0
+                : step.hasMillisFromNow() ? nowMillis + step.getMillisFromNow() : kept + step.getMillisLater();
+        if (hasDeadline && deadline <= nowMillis && (step.hasMillisFromNow() || step.getMillisLater() < 0)) {
             return ABSENT;
         }
         return switch (step.getKind()) {

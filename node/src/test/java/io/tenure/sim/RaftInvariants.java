@@ -275,7 +275,7 @@ final class RaftInvariants {
             }
             for (long index = firstChanged; index <= node.log.lastIndex(); index++) {
                 Entry entry = node.log.entry(index);
-                boolean tagged = entry != null && entry.session() != Entry.NO_SESSION;
+                boolean tagged = entry != null && SessionTag.session(entry.session()) != Entry.NO_SESSION;
                 Request request = tagged ? new Request(SessionTag.session(entry.session()), entry.number()) : null;
                 requests.add(request);
                 Long other = tagged ? indexes.get(node.id).put(request, index) : null;

@@ -22,6 +22,8 @@ record Report(
         long writes,
         long reads,
         long transactions,
+        long expired,
+        long watched,
         long leaseReads,
         long earlyLeaseReads,
         int leaderships,

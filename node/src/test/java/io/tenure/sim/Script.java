@@ -279,6 +279,24 @@ enum Script {
     CONFLICT_AT_AN_OLD_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),
 
+    /** A key expires though leaders keep changing. */
+    EXPIRY_IN_A_RESTLESS_CLUSTER(() -> Scenario.calm(3, 100, Scenario.SMALL), ExpiryScripts::restlessCluster),
+
+    /** A new leader learns the time from a voter. */
+    EXPIRY_AT_A_LEADER_THAT_WAS_AWAY(() -> Scenario.calm(3, 100, Scenario.SMALL), ExpiryScripts::leaderThatWasAway),
+
+    /** What was noted of the time is too much for the next leader's entries. */
+    TIME_GOES_BACK(() -> Scenario.calm(3, 1000, Scenario.SMALL), ExpiryScripts::timeGoesBack),
+
+    /** A watched key goes within a snapshot. */
+    DELETION_IN_A_SNAPSHOT(
+            () -> Scenario.calm(3, 100, "keyBytesMax: 64, valueBytesMax: 256KiB, segmentBytes: 4KiB")
+                    .slow(150, "everyLogBytes: 4KiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB"),
+            WatchScripts::deletionInASnapshot),
+
+    /** A snapshot tells the time. */
+    TIME_OF_A_SNAPSHOT(() -> Scenario.calm(1, 100, Scenario.SMALL).withSnapshots(), ExpiryScripts::timeOfASnapshot),
+
     /** A switch of formats that is never committed. */
     SWITCH_IS_CUT(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::switchIsCut),
 
@@ -289,6 +307,11 @@ enum Script {
     DELETIONS_FREE_MEMORY(
             () -> Scenario.calm(3, 100, Scenario.SMALL).memory(2, MemoryScripts.ROOM_BYTES),
             TransactionScripts::fullMemory),
+
+    /** First deadlines when it is. */
+    DEADLINES_TAKE_MEMORY(
+            () -> Scenario.calm(3, 100, Scenario.SMALL).memory(2, MemoryScripts.ROOM_BYTES),
+            TransactionScripts::deadlinesInFullMemory),
 
     /** Deletions when all disks are. */
     DELETIONS_FREE_DISKS(

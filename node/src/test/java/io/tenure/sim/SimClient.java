@@ -56,6 +56,7 @@ final class SimClient {
     private final RandomGenerator random;
     private final RequestLogic logic;
     private final SimTransactions transactions;
+    private final SimWatcher watcher;
     private final Map<Integer, SimLink> links = new TreeMap<>();
     private final Map<Long, Open> open = new TreeMap<>();
     private final List<Open> askedLater = new ArrayList<>();
@@ -79,6 +80,11 @@ final class SimClient {
         }
         logic = new RequestLogic(world.scenario().attemptNanos, addresses, random);
         transactions = new SimTransactions(world, this);
+        watcher = new SimWatcher(world, this);
+    }
+
+    SimWatcher watcher() {
+        return watcher;
     }
 
     SimTransactions transactions() {
@@ -117,6 +123,7 @@ final class SimClient {
     void finish() {
         finished = true;
         transactions.finish();
+        watcher.finish();
         finishedAt = now();
         for (int key = 0; key < world.scenario().keys; key++) {
             submitRead(key(key), ReadMode.LEASE);
@@ -137,7 +144,7 @@ final class SimClient {
 
     /** Whether nothing is unanswered. */
     boolean isIdle() {
-        return open.isEmpty() && askedLater.isEmpty() && transactions.isIdle();
+        return open.isEmpty() && askedLater.isEmpty() && transactions.isIdle() && watcher.isIdle();
     }
 
     /** Adds what this client was told to the history; what is still open stays unknown. */
@@ -298,7 +305,7 @@ final class SimClient {
     private void complete(long number, Result result) {
         Open done = open.remove(number);
         world.story().mix(now(), number, id);
-        if (transactions.complete(number, result)) {
+        if (transactions.complete(number, result) || watcher.complete(number, result)) {
             return;
         }
         world.story().tellIfKept(now(), () -> "client " + id + ": " + what(done) + " -> " + what(result));

@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.HashMap;
@@ -18,8 +20,11 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, and plain SETs between them. */
+/** The part of a {@link SimClient} that sends every kind of condition and step, reads of many keys, scans, and plain SETs between them. */
 final class SimTransactions {
+    /** Longer than any run. */
+    static final long LONG_MILLIS = 1L << 40;
+
     private static final long MILLI = 1_000_000;
     private static final int ASKS_MAX = 3;
     private static final int OPEN_MAX = 3;
@@ -48,6 +53,7 @@ final class SimTransactions {
     final class Open implements Caller {
         private final TransactionRequest request;
         private final long floor = answers.floor();
+        private final double askedMillis = world.witness().expiry().fastestMillis();
         private WriteId name;
         private int asks;
 
@@ -91,9 +97,11 @@ final class SimTransactions {
             return;
         }
         for (int burst = 1 + random.nextInt(2); burst > 0 && open.size() < OPEN_MAX; burst--) {
-            switch (random.nextInt(8)) {
+            switch (random.nextInt(10)) {
                 case 0 -> set();
                 case 1 -> read();
+                case 2 -> scan();
+                case 3 -> start(new Open(drawExpiring()), null);
                 default -> start(new Open(draw()), null);
             }
         }
@@ -140,6 +148,12 @@ final class SimTransactions {
                                 .replaceAll("\\s+", " "));
         if (result instanceof Result.Judged judged) {
             answers.onJudged(sent.request, sent.name, sent.floor, judged.index(), judged.reply());
+            KeyStep first = sent.request.getSteps(0);
+            if (judged.reply().getChanged() && sent.request.getStepsCount() == 1) {
+                world.witness()
+                        .expiry()
+                        .onPromised(first.getKey(), judged.index(), sent.askedMillis + first.getMillisFromNow());
+            }
         } else if (result instanceof Result.Failed failed) {
             if (failed.failure() == Result.Failure.INVALID && !failed.reason().contains("upgraded")) {
                 throw new Violation("RequestsAreValid", failed.reason());
@@ -182,6 +196,54 @@ final class SimTransactions {
         });
     }
 
+    private void scan() {
+        ReadMode mode =
+                pick(List.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.FOLLOWER, ReadMode.BOUNDED, ReadMode.SESSION));
+        long floor = mode == ReadMode.BOUNDED
+                ? 0
+                : mode == ReadMode.SESSION ? client.logic().seenIndex() : answers.floor();
+        ScanRequest scan = ScanRequest.newBuilder()
+                .setSpan(SimWatcher.drawSpan(random))
+                .setLimit(random.nextInt(6))
+                .setReverse(random.nextBoolean())
+                .setKeysOnly(random.nextBoolean())
+                .setMode(mode)
+                .setStalenessMillisMax(50)
+                .build();
+        open.put(
+                client.logic()
+                        .readSpan(
+                                client.now(),
+                                ClientRequest.newBuilder().setScan(scan).build(),
+                                deadline()),
+                result -> {
+                    if (result instanceof Result.Spanned page) {
+                        answers.onScanned(
+                                scan,
+                                floor,
+                                page.reply().getIndex(),
+                                page.reply().getScan());
+                    }
+                });
+    }
+
+    /** Takes or renews a key that nothing else overwrites, so that it lives to its deadline through faults. */
+    private TransactionRequest drawExpiring() {
+        int which = random.nextInt(3);
+        KeyStep.Builder step = KeyStep.newBuilder()
+                .setKey(text("e" + which))
+                .setMillisFromNow(1 + random.nextLong(40L << (3 * which)));
+        return TransactionRequest.newBuilder()
+                .addSteps(
+                        random.nextInt(4) == 0
+                                ? step.setKind(StepKind.EXPIRE)
+                                : step.setKind(StepKind.SET)
+                                        .addConditions(KeyCondition.newBuilder()
+                                                .setKey(step.getKey())
+                                                .setPresent(false)))
+                .build();
+    }
+
     private long deadline() {
         return client.now() + MILLI * (200 + random.nextInt(3000));
     }
@@ -207,8 +269,8 @@ final class SimTransactions {
         step.setValue(step.getKind() == StepKind.ADD_DECIMAL ? text("0.5") : pick(VALUES));
         if (step.getKind() == StepKind.SET || step.getKind() == StepKind.EXPIRE) {
             switch (random.nextInt(4)) {
-                case 0 -> step.setMillisFromNow(random.nextInt(-1, 9));
-                case 1 -> step.setMillisLater(random.nextInt(-2, 3));
+                case 0 -> step.setMillisFromNow(pick(List.of(-1, 0, 1, 8, 30, 100, 300)));
+                case 1 -> step.setMillisLater(pick(List.of(-LONG_MILLIS, 0L, 1L, 2L)));
                 default -> {}
             }
         }

@@ -147,6 +147,8 @@ public final class Simulate {
         private long runs;
         private long writes;
         private long transactions;
+        private long expired;
+        private long watched;
         private long reads;
         private long leaseReads;
         private long writesMin = Long.MAX_VALUE;
@@ -171,6 +173,8 @@ public final class Simulate {
             runs++;
             writes += report.writes();
             transactions += report.transactions();
+            expired += report.expired();
+            watched += report.watched();
             reads += report.reads();
             leaseReads += report.leaseReads();
             writesMin = Math.min(writesMin, report.writes());
@@ -195,7 +199,7 @@ public final class Simulate {
         @Override
         public synchronized String toString() {
             return String.format(
-                    "%d seeds: %d writes acknowledged, %d transactions judged, %d reads answered (%d by lease, %d of"
+                    "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost,"
@@ -203,6 +207,8 @@ public final class Simulate {
                     runs,
                     writes,
                     transactions,
+                    expired,
+                    watched,
                     reads,
                     leaseReads,
                     earlyLeaseReads,

@@ -16,6 +16,8 @@ class SimulationTest {
     private static final int SEEDS = 100;
     private static final int FIRST_SEEDS = 10;
     private static final LongAdder TRANSACTIONS = new LongAdder();
+    private static final LongAdder EXPIRED = new LongAdder();
+    private static final LongAdder WATCHED = new LongAdder();
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
     private static final long[] REGRESSIONS = {
@@ -56,6 +58,12 @@ class SimulationTest {
         assertThat(TRANSACTIONS.sumThenReset() / early.getCount())
                 .as("transactions a seed")
                 .isGreaterThan(50);
+        assertThat(EXPIRED.sumThenReset() / early.getCount())
+                .as("keys expired a seed")
+                .isGreaterThan(5);
+        assertThat(WATCHED.sumThenReset() / early.getCount())
+                .as("changes watched a seed")
+                .isGreaterThan(100);
     }
 
     private static long earlyLeaseReads(long seed) {
@@ -68,6 +76,8 @@ class SimulationTest {
         assertThat(result.report().writes()).as("seed %d", seed).isGreaterThan(20);
         assertThat(result.report().leaseReads()).as("seed %d", seed).isGreaterThan(20);
         TRANSACTIONS.add(result.report().transactions());
+        EXPIRED.add(result.report().expired());
+        WATCHED.add(result.report().watched());
         return result.report().earlyLeaseReads();
     }
 

@@ -28,6 +28,7 @@ final class StoreIsReplay extends Invariant {
         }
         require(index <= committed.lastIndex(), "{} has applied {}, which nobody has committed", node, index);
         int keys = 0;
+        int expiring = 0;
         for (ByteString key : committed.model().keys()) {
             byte[] found = node.store.find(key.toByteArray());
             KeyVersion held = found == null
@@ -46,7 +47,15 @@ final class StoreIsReplay extends Invariant {
                     index,
                     expected);
             keys += found == null ? 0 : 1;
+            expiring += held.getDeadlineMillis() == 0 ? 0 : 1;
         }
+        require(
+                expiring == node.store.deadlines().size(),
+                "{} knows {} deadlines as of entry {}, not {}",
+                node,
+                node.store.deadlines().size(),
+                index,
+                expiring);
         require(
                 keys == node.store.size(),
                 "{} holds {} keys as of entry {}, not {}",

@@ -122,6 +122,22 @@ final class TransactionScripts {
         fillAndEmpty(world);
     }
 
+    /** Deadlines take memory, too: given to all keys of a full store, they would have followers refuse even deletions. */
+    static void deadlinesInFullMemory(World world) {
+        Script.startAndMeet0(world);
+        int keys = 0;
+        while (isDone(world, StepKind.SET, keys, 0)) {
+            keys++;
+        }
+        TransactionRequest.Builder all = TransactionRequest.newBuilder().setNumber(1);
+        for (int key = 0; key < keys; key++) {
+            all.addSteps(step(StepKind.EXPIRE, key, 0).getSteps(0).toBuilder().setMillisFromNow(100_000));
+        }
+        check(!ask(world, 0, all).hasTransaction(), "deadlines are taken beyond the limit");
+        all.getStepsBuilderList().forEach(step -> step.setMillisFromNow(0));
+        check(ask(world, 0, all).getTransaction().getChanged(), "deletions are refused");
+    }
+
     /** All disks fill up with the nodes' own files, three times over. */
     static void fullDisks(World world) {
         Script.startAndMeet0(world);

@@ -15,6 +15,7 @@ final class Witness {
     private final ClientInvariants.AgeIsTrue ages;
     private final ClientInvariants.SessionsGoForward sessions = new ClientInvariants.SessionsGoForward();
     private final StoreIsReplay state;
+    private final NothingExpiresEarly expiry;
     private final AnswersFitTheLog answers = new AnswersFitTheLog(committed);
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
@@ -32,7 +33,7 @@ final class Witness {
      * Makes it; without {@code clocksKeepBound}, what is said of leases in terms of clocks is not looked at, and if one stops, nor
      * is whether leases and commits of others exclude each other.
      */
-    Witness(Timeline timeline, List<SimNode> nodes, boolean clocksKeepBound, boolean clockStops) {
+    Witness(Timeline timeline, List<SimNode> nodes, boolean clocksKeepBound, boolean clockStops, double rateMax) {
         int count = nodes.size();
         durable = new DurableState(count);
         this.nodes = nodes;
@@ -75,6 +76,8 @@ final class Witness {
         invariants.add(reads);
         invariants.add(state);
         invariants.add(answers);
+        expiry = new NothingExpiresEarly(timeline, committed, rateMax);
+        invariants.add(expiry);
         invariants.add(new SwitchIsSafe(nodes));
     }
 
@@ -93,6 +96,10 @@ final class Witness {
 
     AnswersFitTheLog answers() {
         return answers;
+    }
+
+    NothingExpiresEarly expiry() {
+        return expiry;
     }
 
     /** The run is over. */

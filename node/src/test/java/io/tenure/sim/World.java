@@ -63,7 +63,12 @@ final class World {
             nodes.get(id).room = scenario.memory(id);
         }
         rot = new Rot(this, random.split());
-        witness = new Witness(timeline, nodes, !scenario.isBeyondClockBound(), scenario.isClockStopping());
+        witness = new Witness(
+                timeline,
+                nodes,
+                !scenario.isBeyondClockBound(),
+                scenario.isClockStopping(),
+                1 + scenario.clockDriftReal);
         forgetting = new Forgetting(this, random.split());
         post = new SimPost(this, new SplittableRandom(scenario.seed ^ 0x5045_4552));
         for (int id = 0; id < scenario.clients; id++) {
@@ -82,6 +87,7 @@ final class World {
         if (scenario.transactionsFromNanos < troubleNanos) {
             clients.forEach(client -> timeline.in(scenario.transactionsFromNanos, client.transactions()::begin));
         }
+        clients.subList(0, 2).forEach(client -> timeline.in(100 * MILLI, client.watcher()::begin));
         Nemesis nemesis = new Nemesis(this, random.split());
         Moves moves = new Moves(this, new SplittableRandom(scenario.seed ^ 0x4d4f_5645));
         Chokes chokes = new Chokes(this, new SplittableRandom(scenario.seed ^ 0x4348_4f4b));
@@ -149,6 +155,8 @@ final class World {
                 history.count(Operation.Kind.WRITE, Operation.Outcome.OK),
                 history.count(Operation.Kind.READ, Operation.Outcome.OK),
                 witness.answers().judged(),
+                witness.expiry().expired(),
+                clients.stream().mapToLong(client -> client.watcher().changes()).sum(),
                 witness.leaseReads(),
                 witness.earlyLeaseReads(),
                 witness.leaderships(),

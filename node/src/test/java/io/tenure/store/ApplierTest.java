@@ -50,7 +50,8 @@ final class ApplierTest {
 
     @Test
     void cleaningThatWasPutOffIsMadeUpForInPauses() {
-        StateMachine store = new StateMachine(new MemoryBounds(9 << 20, 12 << 20, 0));
+        StateMachine store =
+                new StateMachine(new MemoryBounds((9 << 20) + 40_000 * KeyTree.dataBytesOf(6), 12 << 20, 0));
         store.beginCatchingUp();
         Random random = new Random(1);
         for (int i = 0; i < 80_000; i++) {

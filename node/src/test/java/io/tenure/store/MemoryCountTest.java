@@ -106,7 +106,7 @@ final class MemoryCountTest {
         }
         store.finishLoad(1);
         assertThat(IntStream.range(0, keys)).allMatch(key -> "v".equals(store.get("k" + (100_000 + key))));
-        assertThat(store.heldBytes() / keys)
+        assertThat((store.heldBytes() - store.keys().heldBytes()) / keys)
                 .as("a record of 20 bytes, a slot and a half")
                 .isEqualTo(32);
     }

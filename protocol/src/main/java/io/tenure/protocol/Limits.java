@@ -14,6 +14,15 @@ public final class Limits {
     /** Steps of a transaction, its conditions, and keys of one read. */
     public static final int KEYS_A_REQUEST_MAX = 1000;
 
+    /** A bound of a span of keys: what comes right after the longest key is a byte longer. */
+    public static final int BOUND_BYTES_MAX = KEY_BYTES_MAX + 1;
+
+    /** Keys and values of a page of a scan, unless it has one key only. */
+    public static final int PAGE_BYTES_MAX = 1 << 20;
+
+    /** How long a node may be asked to wait for changes. */
+    public static final int WATCH_WAIT_MILLIS_MAX = 1000;
+
     /** All values of one answer together. */
     public static final int ANSWER_BYTES_MAX = VALUE_BYTES_MAX_HIGHEST;
 

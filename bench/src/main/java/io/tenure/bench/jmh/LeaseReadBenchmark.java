@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.entry.KeyHash;
 import io.tenure.entry.KeyValue;
 import io.tenure.handoff.DiskSpace;
+import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
 import io.tenure.handoff.PlacementBoard;
@@ -104,7 +105,8 @@ public class LeaseReadBenchmark extends Forked {
                         System::nanoTime,
                         new PlacementBoard(),
                         () -> "",
-                        Map.of()),
+                        Map.of(),
+                        new HistoryFeed(2 << 20, () -> {}, () -> {})),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 (operation, key, value) -> {});
         client = gateway.connect(answer);

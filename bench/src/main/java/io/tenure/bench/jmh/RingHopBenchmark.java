@@ -4,6 +4,7 @@ import io.tenure.entry.Operation;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Bell;
 import io.tenure.handoff.Inbox;
+import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.Stage;
 import io.tenure.net.ClientRing;
@@ -15,7 +16,6 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Outcome;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -152,7 +152,7 @@ public class RingHopBenchmark extends Forked {
         }
 
         @Override
-        public void onRead(long ticket, ReadMode mode, long leastIndex, List<byte[]> keys) {
+        public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
             throw new IllegalStateException("nobody reads");
         }
 

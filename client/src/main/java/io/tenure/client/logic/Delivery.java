@@ -385,7 +385,8 @@ final class Delivery {
         node.listen(now);
         operation.current = attempt;
         operation.state = State.IN_FLIGHT;
-        long attemptEnd = operation.isPatient() ? operation.deadlineNanos : now + attemptTimeoutNanos;
+        long attemptEnd =
+                operation.isPatient() ? operation.deadlineNanos : now + attemptTimeoutNanos + operation.waitNanos();
         timers.set(operation, Math.min(operation.deadlineNanos, attemptEnd));
     }
 }

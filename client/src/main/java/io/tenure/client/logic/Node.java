@@ -79,6 +79,9 @@ final class Node {
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
+    /** Those of them that wait for changes: that they are unanswered says nothing about the node. */
+    private int polls;
+
     /** Operations meant for this very node that wait for the connection. */
     final Set<Operation> waiting = new LinkedHashSet<>();
 
@@ -133,7 +136,8 @@ final class Node {
     }
 
     void sent(Attempt attempt, long silenceNanosMax) {
-        if (attempts.isEmpty() && isIdle(attempt.sentAtNanos())) {
+        polls += pollsIn(attempt);
+        if (polls == 0 && attempts.isEmpty() && isIdle(attempt.sentAtNanos())) {
             long usual = latencyNanos > 0 ? latencyNanos : connectedAfterNanos;
             doubtAtNanos = attempt.sentAtNanos() + Math.max(MUTE_NANOS_MIN, MUTE_LATENCIES * usual);
         }
@@ -146,7 +150,7 @@ final class Node {
 
     /** An answer is waited for from now on, if none was before. */
     void listen(long now) {
-        if (muteAtNanos == NEVER) {
+        if (muteAtNanos == NEVER && attempts.size() > polls) {
             muteAtNanos = muteAtNanos(now);
         }
     }
@@ -186,7 +190,11 @@ final class Node {
 
     /** Nobody waits for an answer to this any more. */
     void forget(Attempt attempt) {
-        attempts.remove(attempt.requestId());
+        polls -= pollsIn(attempts.remove(attempt.requestId()));
+    }
+
+    private static int pollsIn(Attempt attempt) {
+        return attempt != null && attempt.operation().kind == OperationCase.WATCH ? 1 : 0;
     }
 
     /** Takes the attempt that an answer belongs to; null if nobody waits for it any more. */
@@ -194,12 +202,13 @@ final class Node {
         Attempt attempt = attempts.remove(requestId);
         lastHeardNanos = now;
         doubtAtNanos = NEVER;
-        if (attempt != null) {
+        polls -= pollsIn(attempt);
+        if (attempt != null && pollsIn(attempt) == 0) {
             long faded = latencyNanos - latencyNanos / LATENCY_MEMORY;
             latencyNanos = Math.max(1, Math.max(now - attempt.sentAtNanos(), faded));
         }
         giveUpAtNanos = attempts.isEmpty() ? NEVER : now + silenceNanosMax;
-        muteAtNanos = attempts.isEmpty() ? NEVER : muteAtNanos(now);
+        muteAtNanos = attempts.size() == polls ? NEVER : muteAtNanos(now);
         failures = 0;
         suspicions = 0;
         suspectUntilNanos = Long.MIN_VALUE;
@@ -214,6 +223,7 @@ final class Node {
         lastError = reason;
         retryAtNanos = newRetryAtNanos;
         attempts.clear();
+        polls = 0;
         waiting.clear();
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
@@ -44,6 +45,9 @@ final class Operation {
 
     /** Of a transaction: conditions and steps, without a name. */
     TransactionRequest transaction;
+
+    /** Of a scan or a watch: all of it but its id. */
+    ClientRequest ofSpan;
 
     /** Of a read of many. */
     List<ByteString> keys;
@@ -125,7 +129,12 @@ final class Operation {
     }
 
     boolean isRead() {
-        return kind == OperationCase.GET || kind == OperationCase.GET_MANY;
+        return kind == OperationCase.GET || kind == OperationCase.GET_MANY || ofSpan != null;
+    }
+
+    /** How long a node may rightly keep it unanswered. */
+    long waitNanos() {
+        return kind == OperationCase.WATCH ? ofSpan.getWatch().getWaitMillis() * 1_000_000L : 0;
     }
 
     /** Whether any node may answer. */
@@ -139,6 +148,11 @@ final class Operation {
 
     boolean hasTried(Node node) {
         return (triedNodes & 1L << node.position) != 0;
+    }
+
+    /** Whether it has never had to wait, as it does once all nodes are tried. */
+    boolean isInFirstRound() {
+        return refusals == 0;
     }
 
     void forgetTried() {

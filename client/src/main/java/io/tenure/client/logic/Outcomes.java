@@ -51,6 +51,8 @@ final class Outcomes {
                         .setLeastIndex(operation.leastIndex)
                         .setAnyBytes(operation.anyBytes)
                         .setStalenessMillisMax(operation.stalenessMillisMax));
+            case SCAN -> request.setScan(operation.ofSpan.getScan().toBuilder().setLeastIndex(operation.leastIndex));
+            case WATCH -> request.setWatch(operation.ofSpan.getWatch());
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
                 request.setStatus(StatusRequest.newBuilder()
@@ -81,6 +83,7 @@ final class Outcomes {
                         reply.getFound() ? reply.getValue() : null,
                         reply.getAgeMillis(),
                         reply.getRevision());
+            case SCAN, WATCH -> new Result.Spanned(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("nobody is told of " + operation.kind);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
@@ -97,6 +98,16 @@ public final class RequestLogic {
         operation.isAsked = asked != null;
         operation.writeId = asked;
         operation.uncertain = asked == null ? 0 : 1;
+        return submit(now, operation);
+    }
+
+    /** Starts a scan, or a request for changes. */
+    public long readSpan(long now, ClientRequest request, long deadlineNanos) {
+        ReadMode mode = request.hasScan() ? request.getScan().getMode() : ReadMode.SESSION;
+        Operation operation = delivery.operation(
+                request.getOperationCase(), ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
+        operation.ofSpan = request;
+        operation.leastIndex = Math.max(request.getScan().getLeastIndex(), mode == ReadMode.SESSION ? seenIndex : 0);
         return submit(now, operation);
     }
 
@@ -358,6 +369,14 @@ public final class RequestLogic {
             operation.uncertain--;
             if (operation.current == attempt) {
                 delivery.retrySoon(now, operation);
+            }
+            return;
+        }
+        if (reply.getWatch().getCompacted() && operation.isInFirstRound()) {
+            // The log of another node may reach further back: each is asked once before this is believed.
+            if (operation.current == attempt) {
+                operation.tried(attempt.node());
+                delivery.submit(operation);
             }
             return;
         }

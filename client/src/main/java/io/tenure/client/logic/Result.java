@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.TransactionReply;
@@ -28,6 +29,9 @@ public sealed interface Result {
 
     /** A read of many keys is done; {@code index} as of {@link Found}. */
     record FoundMany(int node, long index, List<KeyVersion> versions) implements Result {}
+
+    /** A scan or a watch is answered. */
+    record Spanned(ClientReply reply) implements Result {}
 
     /** A transaction is over, whether it held or not, and no copy of it can take effect any more. */
     record Judged(int node, long term, long index, TransactionReply reply) implements Result {}

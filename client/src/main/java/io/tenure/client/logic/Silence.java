@@ -126,7 +126,7 @@ final class Silence {
         boolean isSuspect = false;
         for (Attempt attempt : unanswered) {
             Operation operation = attempt.operation();
-            if (operation.current == attempt && !operation.isPatient()) {
+            if (operation.current == attempt && !operation.isPatient() && operation.kind != OperationCase.WATCH) {
                 if (!isSuspect) {
                     search.timedOut(now, node, true);
                     isSuspect = true;

@@ -1,0 +1,126 @@
+package io.tenure.node;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.entry.Change;
+import io.tenure.entry.KeyValue;
+import io.tenure.entry.Operation;
+import io.tenure.entry.SessionTag;
+import io.tenure.handoff.Clock;
+import io.tenure.handoff.Stage;
+import io.tenure.raft.Input;
+import io.tenure.raft.Raft;
+import io.tenure.store.Deadlines;
+import io.tenure.transaction.Tip;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Has a leader delete the keys whose deadline has come, while it holds its lease. The store names them, the tip of the log decides: a
+ * key may have been renewed by a line that is not applied yet. Confined to the raft agent's thread.
+ */
+final class Expiry {
+    /** 50,000 keys a second, in lines so short that writes of clients hardly wait behind them. */
+    private static final int KEYS_A_SWEEP = 250;
+
+    private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int KEY_BYTES_A_LINE = 64 << 10;
+
+    private final Raft raft;
+    private final Deadlines deadlines;
+    private final Clock clock;
+    private final Proposals proposals;
+    private final Consumer<Input> step;
+
+    private long turnNanos;
+    private long sweptNanos;
+    private boolean hasDeadlines;
+    /** Where the sweep goes on, ahead of deletions that are not applied yet; null to begin anew. */
+    private byte[] sweptKey;
+
+    Expiry(Raft raft, Deadlines deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
+        this.raft = raft;
+        this.deadlines = deadlines;
+        this.clock = clock;
+        this.proposals = proposals;
+        this.step = step;
+        sweptNanos = clock.nanoTime();
+    }
+
+    /** Brings cluster time up to the time of this turn's steps. */
+    void beginTurn(long now) {
+        turnNanos = now;
+        boolean had = hasDeadlines;
+        hasDeadlines = deadlines.firstMillis() != Deadlines.NONE;
+        if (had || hasDeadlines) {
+            step.accept(new Input.Deadlines(hasDeadlines));
+        }
+    }
+
+    /**
+     * What the deadlines of a request count from. It may have come after the turn began, during a pause even, and the time in between
+     * will be counted. Both parts are rounded up.
+     */
+    long arrivalMillis() {
+        return raft.timeMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - turnNanos) + 2;
+    }
+
+    /** When {@link #sweep} has something to do. */
+    long dueNanos() {
+        long firstMillis = deadlines.firstMillis();
+        if (firstMillis == Deadlines.NONE || raft.lease() == null) {
+            return Stage.NEVER;
+        }
+        long leftNanos = Math.min(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, firstMillis - raft.timeMillis())),
+                raft.timing().heartbeatNanos());
+        return Math.max(turnNanos + leftNanos, sweptNanos + SWEEP_PAUSE_NANOS);
+    }
+
+    /** Deletes the next keys if that is due; {@code tip} is asked for only then. */
+    void sweep(Supplier<Tip> tip) {
+        if (!hasDeadlines || dueNanos() > turnNanos) {
+            return;
+        }
+        sweptNanos = turnNanos;
+        List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_A_SWEEP);
+        sweptKey = due.size() < KEYS_A_SWEEP ? null : due.get(due.size() - 1);
+        deleteOverdue(
+                due.stream()
+                        .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
+                        .toList(),
+                tip.get());
+    }
+
+    /** Appends the deletions of those that are overdue. No write of any of them may wait to be proposed. */
+    void deleteOverdue(List<ByteString> keys, Tip tip) {
+        if (!hasDeadlines || raft.lease() == null || !tip.catchUp()) {
+            return;
+        }
+        List<Change> line = new ArrayList<>();
+        int keyBytes = 0;
+        for (ByteString key : new LinkedHashSet<>(keys)) {
+            if (tip.isOverdue(key, raft.timeMillis())) {
+                line.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
+                keyBytes += key.size();
+            }
+            if (line.size() == KEYS_A_SWEEP || keyBytes >= KEY_BYTES_A_LINE) {
+                propose(line);
+                keyBytes = 0;
+            }
+        }
+        propose(line);
+    }
+
+    private void propose(List<Change> line) {
+        if (!line.isEmpty()) {
+            proposals.add(Input.NO_TICKET, line, SessionTag.LEADER, 1);
+            proposals.propose();
+            line.clear();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.tenure.sim;
+
+import io.tenure.client.logic.Result;
+import io.tenure.folder.TimeFile;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Schedules in which cluster time could be lost, or be ahead; played by {@link Script}. */
+final class ExpiryScripts {
+    private static final long MILLI = 1_000_000;
+    private static final long FOR_EVER = 1_000_000 * MILLI;
+    private static final String KEY = "lease";
+
+    private ExpiryScripts() {}
+
+    /** Ten changes of leader and a loss of power everywhere do not begin a time to live anew. */
+    static void restlessCluster(World world) {
+        begin(world, 6000);
+        world.filter((from, to, message) -> true);
+        for (int change = 0; change < 10; change++) {
+            pass(world, 400);
+            world.process(Nemesis.leaderOf(world))
+                    .tell(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE));
+        }
+        world.nodes().forEach(node -> world.crash(node.id, true, 500 * MILLI));
+        pass(world, 1000);
+        expectGone(world, 0, 3200);
+    }
+
+    /** Node 2 is away while nothing is written, and is elected with the time of long ago. */
+    static void leaderThatWasAway(World world) {
+        begin(world, 4000);
+        world.crash(2, false, FOR_EVER);
+        pass(world, 3500);
+        world.filter(Script.onlyElects(2));
+        world.crash(0, false, FOR_EVER);
+        world.start(2);
+        expectGone(world, 1, 1500);
+    }
+
+    /** Node 0 counts on under its lease, unheard. It then stores entries of a leader whose time is lower, and starts again. */
+    static void timeGoesBack(World world) {
+        begin(world, 60_000);
+        SimNode first = world.nodes().get(0);
+        Script.await(world, "half a second is counted", () -> first.raft.timeMillis() > 500);
+        world.filter((from, to, message) -> from != 0 && to != 0 && !(message instanceof Message.RequestVote));
+        Script.await(
+                world,
+                "node 0 has noted a later time",
+                () -> first.disk.durableNames(first.folder).contains("time.txt"));
+        long last = first.log.lastIndex();
+        world.filter((from, to, message) -> from != 0 && to != 0);
+        Script.await(world, "another one leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        world.filter((from, to, message) -> !(message instanceof Message.RequestVote));
+        Script.await(world, "node 0 has stored its entry", () -> Script.stores(world, 0, last + 1));
+        world.crash(0, true, MILLI);
+        pass(world, 100);
+    }
+
+    /** The only member loses the file of the time, which its snapshot has, too. */
+    static void timeOfASnapshot(World world) {
+        begin(world, 4000);
+        pass(world, 3500);
+        SimNode node = world.nodes().get(0);
+        world.clients().get(0).write(0, 2000);
+        Script.await(
+                world,
+                "there is a snapshot",
+                () -> node.disk.durableNames(node.folder).contains("snapshot.txt"));
+        world.crash(0, false, 100 * MILLI);
+        try {
+            new TimeFile(node.disk.mount(), node.folder).delete();
+            node.disk.onProcessDeath();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        pass(world, 300);
+        expectGone(world, 0, 1500);
+    }
+
+    private static void begin(World world, long millis) {
+        Script.startAndMeet0(world);
+        SimTransactions.Open sent = world.clients()
+                .get(0)
+                .transactions()
+                .send(TransactionRequest.newBuilder()
+                        .addSteps(KeyStep.newBuilder()
+                                .setKind(StepKind.SET)
+                                .setKey(SimTransactions.text(KEY))
+                                .setMillisFromNow(millis))
+                        .build());
+        Script.await(
+                world,
+                "all have the key",
+                () -> sent.result instanceof Result.Judged && Script.committedEverywhere(world));
+    }
+
+    private static void pass(World world, long millis) {
+        world.runUntil(() -> false, millis * MILLI);
+    }
+
+    private static void expectGone(World world, int id, long millis) {
+        SimNode node = world.nodes().get(id);
+        Script.await(world, "the key is still there", () -> node.isAlive() && node.store.get(KEY) != null, 0);
+        if (!world.runUntil(() -> node.store.get(KEY) == null, millis * MILLI)) {
+            throw new Violation(
+                    "KeysExpire",
+                    "the key is there " + millis + " ms later, at cluster time " + node.raft.timeMillis());
+        }
+    }
+}

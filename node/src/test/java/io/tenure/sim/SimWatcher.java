@@ -1,0 +1,101 @@
+package io.tenure.sim;
+
+import io.tenure.client.logic.Result;
+import io.tenure.client.logic.WatchLogic;
+import io.tenure.protocol.proto.KeySpan;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** Has a {@link SimClient} watch one span after the other: from the present, from the past, or with a listing; mostly keen, at times away. */
+final class SimWatcher {
+    private static final long MILLI = 1_000_000;
+    private static final List<KeySpan> SPANS = List.of(
+            KeySpan.getDefaultInstance(),
+            span("t", "u"),
+            span("t0", "t0\0"),
+            span("UNTIL", "t1"),
+            span("e", "f"),
+            span("x", "y"));
+
+    private final World world;
+    private final SimClient client;
+    private final RandomGenerator random;
+    private final Committed committed;
+    private WatchLogic logic;
+    private WatchTellsAll judge;
+    private long operation;
+    /** It ends once it has come so far. */
+    private long lastIndex = Long.MAX_VALUE;
+
+    private int changes;
+
+    SimWatcher(World world, SimClient client) {
+        this.world = world;
+        this.client = client;
+        random = new SplittableRandom(37 * world.scenario().seed + client.id());
+        committed = world.witness().committed();
+    }
+
+    static KeySpan drawSpan(RandomGenerator random) {
+        return SPANS.get(random.nextInt(SPANS.size()));
+    }
+
+    private static KeySpan span(String start, String end) {
+        return KeySpan.newBuilder()
+                .setStart(SimTransactions.text(start))
+                .setEnd(SimTransactions.text(end))
+                .build();
+    }
+
+    /** Begins another watch. */
+    void begin() {
+        KeySpan span = drawSpan(random);
+        boolean lists = random.nextBoolean();
+        long index = lists
+                ? WatchLogic.UNLISTED
+                : Math.max(0, committed.lastIndex() - random.nextInt(2) * random.nextLong(300));
+        logic = new WatchLogic(span, index, lists && random.nextInt(4) > 0, 1 + random.nextInt(5), (int)
+                Math.min(100, world.scenario().attemptNanos / MILLI));
+        judge = new WatchTellsAll(committed, span, index);
+        ask();
+    }
+
+    void finish() {
+        lastIndex = committed.lastIndex();
+    }
+
+    boolean isIdle() {
+        return judge == null || judge.index() >= lastIndex;
+    }
+
+    /** That it was told. */
+    int changes() {
+        return changes;
+    }
+
+    private void ask() {
+        if (!isIdle()) {
+            operation = client.logic().readSpan(client.now(), logic.request(), client.now() + 1000 * MILLI);
+            client.act();
+        }
+    }
+
+    /** Whether that operation was its own. */
+    boolean complete(long number, Result result) {
+        if (number != operation) {
+            return false;
+        }
+        if (result instanceof Result.Failed failed && failed.failure() == Result.Failure.INVALID) {
+            throw new Violation("RequestsAreValid", failed.reason());
+        }
+        WatchLogic.Told told = result instanceof Result.Spanned spanned ? logic.onReply(spanned.reply()) : null;
+        if (told != null) {
+            judge.onTold(told);
+            changes += told.changes().size();
+        }
+        int whim = world.isTroubled() ? random.nextInt(60) : -1;
+        world.timeline().in(random.nextLong((whim == 0 ? 4000 : 30) * MILLI), whim == 1 ? this::begin : this::ask);
+        return true;
+    }
+}

@@ -1,0 +1,74 @@
+package io.tenure.sim;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.WatchLogic;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * One watcher is told each change of its keys once and in order, and whole transactions. Whenever it is told that it is complete, after a
+ * listing too, its map is the state at that index.
+ */
+final class WatchTellsAll extends Invariant {
+    private final Committed committed;
+    private final KeySpan span;
+    private final Map<ByteString, ByteString> values = new HashMap<>();
+    private long index;
+
+    /** Of one that knows the state at {@code index}. */
+    WatchTellsAll(Committed committed, KeySpan span, long index) {
+        this.committed = committed;
+        this.span = span;
+        this.index = index;
+        values.putAll(stateAt(index));
+    }
+
+    /** Up to where it was complete last. */
+    long index() {
+        return index;
+    }
+
+    void onTold(WatchLogic.Told told) {
+        if (told.startsOver()) {
+            values.clear();
+        }
+        for (KeyState change : told.changes()) {
+            values.compute(
+                    change.getKey(),
+                    (key, old) ->
+                            change.getVersion().hasValue() ? change.getVersion().getValue() : null);
+        }
+        if (told.index() == WatchLogic.UNLISTED) {
+            return;
+        }
+        require(
+                told.index() >= index && told.index() <= committed.lastIndex(),
+                "told up to {} after {}; committed is {}",
+                told.index(),
+                index,
+                committed.lastIndex());
+        if (told.isResync()) {
+            require(values.equals(stateAt(told.index())), "{} is not the state at {}", values, told.index());
+        } else {
+            List<KeyState> expected = committed.model().changes(span, index, told.index());
+            require(
+                    told.changes().equals(expected),
+                    "from {} to {} it was told {}, not {}",
+                    index,
+                    told.index(),
+                    told.changes(),
+                    expected);
+        }
+        index = told.index();
+    }
+
+    private Map<ByteString, ByteString> stateAt(long at) {
+        return committed.model().scan(span, at).stream()
+                .collect(Collectors.toMap(
+                        KeyState::getKey, key -> key.getVersion().getValue()));
+    }
+}
