@@ -5,6 +5,8 @@ import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.time.Duration;
 import java.util.List;
@@ -214,6 +216,37 @@ abstract class Call<T> {
         }
     }
 
+    /** A page of a scan, or the next changes of a watch. */
+    static final class ReadSpan<T> extends Call<T> {
+        private final ClientRequest request;
+        private final Function<ClientReply, T> told;
+
+        ReadSpan(ClientRequest request, Function<ClientReply, T> told, long deadlineNanos) {
+            super(deadlineNanos);
+            this.request = request;
+            this.told = told;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return logic.readSpan(now, request, deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Spanned spanned) {
+                future.complete(told.apply(spanned.reply()));
+            } else {
+                end(refusal((Result.Failed) result));
+            }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return new NotDoneException("not done: " + because, -1, -1, cause);
+        }
+    }
+
     /** A read of one key, as text. */
     static final class Read extends Call<ReadResult> {
         /** The value alone. */
@@ -243,7 +276,7 @@ abstract class Call<T> {
             return keyBytes.size();
         }
 
-        private static io.tenure.protocol.proto.ReadMode onTheWire(ReadMode mode) {
+        static io.tenure.protocol.proto.ReadMode onTheWire(ReadMode mode) {
             return switch (mode) {
                 case LEASE -> io.tenure.protocol.proto.ReadMode.LEASE;
                 case QUORUM -> io.tenure.protocol.proto.ReadMode.QUORUM;

@@ -121,6 +121,10 @@ final class ClientLoop implements Link.Listener {
         return either;
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     boolean isInLoop() {
         return loop.inEventLoop();
     }

@@ -3,12 +3,16 @@ package io.tenure.client;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
+import java.time.Duration;
+import java.util.Objects;
 
 /**
  * One operation of a {@link Transaction}, on one key. It sees what the steps before it did, and has a {@link StepResult}. Immutable. Text with
  * half a surrogate pair is refused by {@link InvalidRequestException}.
  */
 public final class Step {
+    private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_525);
+
     final KeyStep wire;
 
     private Step(KeyStep.Builder wire) {
@@ -63,6 +67,45 @@ public final class Step {
     /** The same, of any bytes. */
     public static Step append(byte[] key, byte[] value) {
         return new Step(of(StepKind.APPEND, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
+    }
+
+    /** Has the key expire after that time from now, if it is there. Its revision stays, and no watch is told. */
+    public static Step expire(String key, Duration timeToLive) {
+        return new Step(of(StepKind.EXPIRE, Utf8.encode("key", key))).expiringIn(timeToLive);
+    }
+
+    /** The same, of any bytes. */
+    public static Step expire(byte[] key, Duration timeToLive) {
+        return new Step(of(StepKind.EXPIRE, Utf8.copy("key", key))).expiringIn(timeToLive);
+    }
+
+    /** Has the key never expire. */
+    public static Step persist(String key) {
+        return new Step(of(StepKind.EXPIRE, Utf8.encode("key", key)));
+    }
+
+    /** The same, of any bytes. */
+    public static Step persist(byte[] key) {
+        return new Step(of(StepKind.EXPIRE, Utf8.copy("key", key)));
+    }
+
+    /**
+     * The same {@code set}, whose key is deleted after that time, and never sooner. Any other {@code set} ends a time to live.
+     *
+     * @throws InvalidRequestException unless it is above 0 and at most 100 years
+     */
+    public Step expiringIn(Duration timeToLive) {
+        if (Objects.requireNonNull(timeToLive, "timeToLive is null").compareTo(Duration.ZERO) <= 0
+                || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
+            throw new InvalidRequestException("a time to live must be above 0 and at most 100 years", -1, -1);
+        }
+        return new Step(
+                wire.toBuilder().setMillisFromNow(timeToLive.minusNanos(1).toMillis() + 1));
+    }
+
+    /** The same {@code set}, whose key expires when it would have without it. */
+    public Step keepingTimeToLive() {
+        return new Step(wire.toBuilder().setMillisLater(0));
     }
 
     /** The same step, but skipped unless this holds, too; the others are taken all the same. */

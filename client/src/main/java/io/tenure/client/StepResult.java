@@ -1,13 +1,17 @@
 package io.tenure.client;
 
 import io.tenure.protocol.proto.StepReply;
+import java.time.Duration;
 import java.util.Optional;
 
 /** What came of a {@link Step}. Immutable. */
 public final class StepResult {
     private final StepReply wire;
 
-    StepResult(StepReply wire) {
+    private final long timeMillis;
+
+    StepResult(StepReply wire, long timeMillis) {
+        this.timeMillis = timeMillis;
         this.wire = wire;
     }
 
@@ -29,6 +33,13 @@ public final class StepResult {
     /** Of {@code add} the sum; of {@code append} and {@code get} the length of the value in bytes; else 0. */
     public long number() {
         return wire.getNumber();
+    }
+
+    /** What was left to the key afterwards; empty if it is absent or does not expire, or if the first answer to a write got lost. */
+    public Optional<Duration> timeToLive() {
+        return wire.getDeadlineMillis() <= 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(Math.max(0, wire.getDeadlineMillis() - timeMillis)));
     }
 
     /** The key before the step; empty unless that is a {@code get}, or {@link Step#returningPrevious}. */

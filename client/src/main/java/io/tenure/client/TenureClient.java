@@ -1,6 +1,8 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A client of a Tenure cluster. Connects when it is first used, finds the leader, and sends again until it is answered
@@ -59,6 +62,21 @@ public final class TenureClient implements AutoCloseable {
     /** Writes if the condition holds; see {@link WriteResult#held}. */
     public WriteResult set(String key, String value, Condition condition) {
         return await(transact(Transaction.when(condition).then(Step.set(key, value))));
+    }
+
+    /** Writes a key that is deleted after that time, and never sooner; see {@link Step#expiringIn}. */
+    public WriteResult setExpiring(String key, String value, Duration timeToLive) {
+        return execute(Transaction.of(Step.set(key, value).expiringIn(timeToLive)));
+    }
+
+    /** Has a key expire after that time from now. Does not hold if it is absent. */
+    public WriteResult expire(String key, Duration timeToLive) {
+        return execute(expiring(key, timeToLive));
+    }
+
+    /** What is left to a key at least; empty if it is absent or does not expire. */
+    public Optional<Duration> timeToLive(String key) {
+        return execute(Transaction.of(Step.get(key))).steps().get(0).timeToLive();
     }
 
     /** Writes any bytes. */
@@ -134,6 +152,54 @@ public final class TenureClient implements AutoCloseable {
     /** The same for keys of any bytes. */
     public List<Versioned> readAllBytes(List<byte[]> keys, ReadOptions readOptions) {
         return await(readOfAll(keys, Utf8::copy, readOptions));
+    }
+
+    /** Reads one page of keys in order. */
+    public Page scan(Scan scan) {
+        return await(readOfPage(scan));
+    }
+
+    /** All keys of a scan. Pages are read as the stream is consumed, each with a time-out of its own, and need not be of one state. */
+    public Stream<KeyEntry> scanAll(Scan scan) {
+        return Stream.iterate(
+                        scan(scan),
+                        Objects::nonNull,
+                        page -> page.next().map(this::scan).orElse(null))
+                .flatMap(page -> page.entries().stream());
+    }
+
+    /** How many keys the range has; as quick for a million as for one. */
+    public long count(KeyRange range) {
+        return scan(Scan.of(range).withLimit(0)).count();
+    }
+
+    /**
+     * Deletes the keys that the range has now, and returns how many; what is written meanwhile stays. Goes in steps of up to 250 keys, each
+     * with a time-out of its own. After any exception some may be gone: call it again.
+     */
+    public long deleteAll(KeyRange range) {
+        return RangeDeletion.run(this, range);
+    }
+
+    /** Follows the changes that are made once this has returned. */
+    public Watch watch(KeyRange range) {
+        return watch(
+                range,
+                scan(Scan.of(range).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.FOLLOWER)))
+                        .position());
+    }
+
+    /** Follows the changes after that position. Does not wait. */
+    public Watch watch(KeyRange range, WatchPosition after) {
+        return new Watch(this, options, range, after, false);
+    }
+
+    /**
+     * Tells all keys of the range, then their changes. It keeps keys and revisions in memory, and so never {@link Changes#startsOver}: after
+     * a long absence it tells the differences, deletions included. Does not wait.
+     */
+    public Watch listAndWatch(KeyRange range) {
+        return new Watch(this, options, range, WatchPosition.START, true);
     }
 
     /**
@@ -269,6 +335,21 @@ public final class TenureClient implements AutoCloseable {
         return submit(() -> readOfAll(keys, Utf8::copy, readOptions));
     }
 
+    /** Like {@link #setExpiring}, without waiting. */
+    public CompletableFuture<WriteResult> setExpiringAsync(String key, String value, Duration timeToLive) {
+        return submit(() -> transact(Transaction.of(Step.set(key, value).expiringIn(timeToLive))));
+    }
+
+    /** Like {@link #expire}, without waiting. */
+    public CompletableFuture<WriteResult> expireAsync(String key, Duration timeToLive) {
+        return submit(() -> transact(expiring(key, timeToLive)));
+    }
+
+    /** Like {@link #scan}, without waiting. */
+    public CompletableFuture<Page> scanAsync(Scan scan) {
+        return submit(() -> readOfPage(scan));
+    }
+
     /** Like {@link #ask}, without waiting. */
     public CompletableFuture<WriteResult> askAsync(RequestId requestId) {
         return submit(() -> again(requestId));
@@ -284,6 +365,25 @@ public final class TenureClient implements AutoCloseable {
         return step.wire.getKey().isValidUtf8() && step.wire.getValue().isValidUtf8()
                 ? new Call.PlainSet(step.wire.getKey(), step.wire.getValue(), null, loop.deadlineNanos())
                 : transact(Transaction.of(step));
+    }
+
+    private static Transaction expiring(String key, Duration timeToLive) {
+        return Transaction.when(Condition.present(key)).then(Step.expire(key, timeToLive));
+    }
+
+    private Call<Page> readOfPage(Scan scan) {
+        return new Call.ReadSpan<>(
+                Objects.requireNonNull(scan, "scan is null").request(options.readMode()),
+                reply -> new Page(scan, reply),
+                loop.deadlineNanos());
+    }
+
+    ClientReply readSpan(ClientRequest request) {
+        return await(new Call.ReadSpan<>(request, reply -> reply, loop.deadlineNanos()));
+    }
+
+    CompletableFuture<ClientReply> readSpanAsync(ClientRequest request) {
+        return submit(() -> new Call.ReadSpan<>(request, reply -> reply, loop.deadlineNanos()));
     }
 
     private static Transaction settingAll(Map<String, String> values) {
@@ -370,6 +470,11 @@ public final class TenureClient implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+    }
+
+    /** Whether all calls are refused from now on. */
+    public boolean isClosed() {
+        return loop.isClosed();
     }
 
     private void refuseInCallback() {

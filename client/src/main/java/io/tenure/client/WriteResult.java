@@ -41,7 +41,7 @@ public record WriteResult(
         TransactionReply reply = judged.reply();
         StepResult[] steps = new StepResult[reply.getStepsCount()];
         for (int i = 0; i < steps.length; i++) {
-            steps[i] = new StepResult(reply.getSteps(i));
+            steps[i] = new StepResult(reply.getSteps(i), reply.getTimeMillis());
         }
         return new WriteResult(
                 judged.node(),
