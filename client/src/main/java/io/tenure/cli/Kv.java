@@ -2,10 +2,14 @@ package io.tenure.cli;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.ReadResult;
 import io.tenure.client.Step;
+import io.tenure.client.StepResult;
 import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.TransferResult;
@@ -43,6 +47,7 @@ import picocli.CommandLine.Spec;
         name = "kv",
         versionProvider = Kv.Version.class,
         description = "Reads and writes a Tenure cluster.",
+        subcommands = {ScanCommand.class, WatchCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -185,7 +190,7 @@ public final class Kv implements Callable<Integer> {
     public Integer call() {
         throw new ParameterException(
                 spec.commandLine(),
-                "say what to do: set, get, delete, add, mset, mget, txn, status, placement, transfer, shell or help");
+                "say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, placement, transfer, shell or help");
     }
 
     @Command(
@@ -205,6 +210,13 @@ public final class Kv implements Callable<Integer> {
                             description = "Take the value from there, to the last byte; - is standard input.")
                     String file,
             @Option(names = "--raw", description = "The file may hold any bytes, not just UTF-8.") boolean isRaw,
+            @Option(
+                            names = "--ttl",
+                            paramLabel = "TIME",
+                            converter = Time.class,
+                            description =
+                                    "The key expires after that time, as in 30s, 12h, 7d. Without it, it never does.")
+                    Duration timeToLive,
             @Mixin ConditionOptions conditions,
             @Mixin Spelling spelling,
             @Mixin AskOption ask)
@@ -214,7 +226,7 @@ public final class Kv implements Callable<Integer> {
                     spec.commandLine().getSubcommands().get("set"),
                     value == null ? "a VALUE is missing, or --file FILE" : "VALUE and --file FILE exclude each other");
         }
-        if (!shellOptions.isEmpty() && ValueFile.STANDARD_INPUT.equals(file)) {
+        if (isInShell() && ValueFile.STANDARD_INPUT.equals(file)) {
             throw new IOException("the shell reads commands from standard input; name a file");
         }
         byte[] keyBytes = spelling.bytes(key);
@@ -222,8 +234,10 @@ public final class Kv implements Callable<Integer> {
         TypedTransaction typed = new TypedTransaction(spelling).when(key, conditions);
         Optional<String> keyText = Spelling.text(keyBytes);
         Optional<String> valueText = Spelling.text(valueBytes);
-        if (!typed.conditionKeys.isEmpty() || keyText.isEmpty() || valueText.isEmpty()) {
-            return transact(typed.then("set", key, Step.set(keyBytes, valueBytes)), ask, false);
+        if (!typed.conditionKeys.isEmpty() || timeToLive != null || keyText.isEmpty() || valueText.isEmpty()) {
+            Step step = Step.set(keyBytes, valueBytes);
+            return transact(
+                    typed.then("set", key, timeToLive == null ? step : step.expiringIn(timeToLive)), ask, false);
         }
         WriteResult result = ask.set(client(), keyText.get(), valueText.get());
         hasWritten = true;
@@ -270,6 +284,56 @@ public final class Kv implements Callable<Integer> {
                 true);
     }
 
+    @Command(
+            name = "delete-prefix",
+            description = "Deletes the keys that begin with PREFIX, in steps, and prints how many.")
+    int deletePrefix(
+            @Parameters(paramLabel = "PREFIX") String prefix,
+            @Option(names = "--all", description = "Allow the empty prefix, which deletes every key.")
+                    boolean allowsAll,
+            @Mixin Spelling spelling)
+            throws IOException {
+        if (prefix.isEmpty() && !allowsAll) {
+            throw new IOException("the prefix is empty; to delete every key, add --all");
+        }
+        try {
+            long deleted = client().deleteAll(KeyRange.prefix(spelling.bytes(prefix)));
+            hasWritten = deleted > 0;
+            printNumber("deleted", deleted);
+            return DONE;
+        } catch (NotDoneException | OutcomeUnknownException e) {
+            err().println("kv: some keys may be gone, and others not; run it again. Its last step: " + e.getMessage());
+            return UNKNOWN;
+        }
+    }
+
+    @Command(name = "expire", description = "Has KEY expire after TIME from now. Does not hold if it is absent.")
+    int expire(
+            @Parameters(paramLabel = "KEY") String key,
+            @Parameters(paramLabel = "TIME", description = "As in 30s, 12h, 7d; or never.") String time,
+            @Mixin ConditionOptions conditions,
+            @Mixin Spelling spelling,
+            @Mixin AskOption ask)
+            throws IOException {
+        return transact(
+                new TypedTransaction(spelling)
+                        .when(key, conditions)
+                        .read(List.of("if-present", key, "expire", key, time)),
+                ask,
+                false);
+    }
+
+    @Command(
+            name = "ttl",
+            description = "Prints the milliseconds that are left to KEY; -1 if it never expires, -2 if it is absent.")
+    int timeToLive(@Parameters(paramLabel = "KEY") String key, @Mixin Spelling spelling) throws IOException {
+        StepResult found = client().execute(Transaction.of(Step.get(spelling.bytes(key))))
+                .steps()
+                .get(0);
+        printNumber("ttlMillis", found.timeToLive().map(Duration::toMillis).orElse(found.revision() == 0 ? -2L : -1L));
+        return DONE;
+    }
+
     @Command(name = "mset", description = "Writes up to 1000 keys, all at once.")
     int setMany(
             @Parameters(paramLabel = "KEY VALUE", arity = "1..*") List<String> words,
@@ -308,6 +372,30 @@ public final class Kv implements Callable<Integer> {
         hasWritten = result.changed();
         answers(typed.spelling).print(typed, result, tellsSteps);
         return result.held() ? DONE : DID_NOT_HOLD;
+    }
+
+    void printNumber(String name, long number) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> json.writeNumberField(name, number));
+        } else {
+            out.println(number);
+        }
+    }
+
+    CommandOutput out() {
+        return out;
+    }
+
+    PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    Format format() {
+        return format;
+    }
+
+    boolean isInShell() {
+        return !shellOptions.isEmpty();
     }
 
     private KeyAnswers answers(Spelling spelling) {
@@ -367,9 +455,7 @@ public final class Kv implements Callable<Integer> {
             @Mixin Spelling spelling)
             throws IOException {
         boolean bounded = maxStaleness != null || mode == ReadMode.BOUNDED;
-        if (bounded && mode != null && mode != ReadMode.BOUNDED) {
-            throw new ParameterException(spec.commandLine(), "--max-staleness goes without --read");
-        }
+
         if (sessionIndex != null) {
             if (mode != ReadMode.SESSION || sessionIndex < 0) {
                 throw new ParameterException(
@@ -415,7 +501,10 @@ public final class Kv implements Callable<Integer> {
         }
     }
 
-    private ReadOptions readOptions(ReadMode mode, Duration maxStaleness) {
+    ReadOptions readOptions(ReadMode mode, Duration maxStaleness) {
+        if (maxStaleness != null && mode != null && mode != ReadMode.BOUNDED) {
+            throw new ParameterException(spec.commandLine(), "--max-staleness goes without --read");
+        }
         try {
             return maxStaleness == null
                     ? ReadOptions.of(mode == null ? ReadMode.LEASE : mode)
@@ -492,7 +581,7 @@ public final class Kv implements Callable<Integer> {
     }
 
     /** Connected as the command asks for. In a shell that is mostly as before; if not, a session goes on all the same. */
-    private TenureClient client() {
+    TenureClient client() {
         try {
             ClientOptions wanted =
                     ClientOptions.of(cluster).withTimeout(timeout).withNativeTransport(false);
@@ -519,8 +608,8 @@ public final class Kv implements Callable<Integer> {
 
     /** Times with a unit. */
     static final class Time implements ITypeConverter<Duration> {
-        private static final List<String> UNITS = List.of("ms", "s", "m");
-        private static final long[] MILLIS = {1, 1_000, 60_000};
+        private static final List<String> UNITS = List.of("ms", "s", "m", "h", "d");
+        private static final long[] MILLIS = {1, 1_000, 60_000, 3_600_000, 86_400_000};
 
         @Override
         public Duration convert(String text) {

@@ -25,7 +25,23 @@ import org.jline.terminal.TerminalBuilder;
 /** Commands one after another over one client, from a terminal or from a script. */
 final class Shell {
     private static final List<String> COMMANDS = List.of(
-            "set", "get", "delete", "del", "add", "mset", "mget", "txn", "status", "placement", "transfer", "help");
+            "set",
+            "get",
+            "delete",
+            "del",
+            "add",
+            "mset",
+            "mget",
+            "txn",
+            "scan",
+            "watch",
+            "expire",
+            "ttl",
+            "delete-prefix",
+            "status",
+            "placement",
+            "transfer",
+            "help");
 
     /** What a JVM makes of bytes that are no character. */
     private static final char LOST = '\uFFFD';
@@ -171,6 +187,8 @@ final class Shell {
             out.println("set KEY VALUE | set KEY --file FILE | get KEY [--read=lease|quorum|follower|session |"
                     + " --max-staleness=2s] | status | placement | transfer [NODE] | help COMMAND | exit");
             out.println(
+                    "scan [PREFIX] | watch [PREFIX] --for TIME | delete-prefix PREFIX | expire KEY TIME | ttl KEY; set takes --ttl TIME");
+            out.println(
                     "delete KEY... | add KEY [N] | mset KEY VALUE... | mget KEY... | txn WORD...; set, delete and add take"
                             + " --if-absent, --if-present, --if-value OLD, --if-revision N");
             out.println("Quote words that hold spaces; text that begins with a dash goes after --.");
@@ -212,6 +230,11 @@ final class Shell {
                                 "mset",
                                 "mget",
                                 "txn",
+                                "scan",
+                                "watch",
+                                "expire",
+                                "ttl",
+                                "delete-prefix",
                                 "status",
                                 "placement",
                                 "transfer",

@@ -1,5 +1,8 @@
 package io.tenure.cli;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.Versioned;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -27,6 +30,52 @@ final class Spelling {
     /** Empty if they can't be printed so. */
     Optional<String> printed(byte[] bytes) {
         return isHex ? Optional.of(HexFormat.of().formatHex(bytes)) : text(bytes);
+    }
+
+    /** As a field of a line: whatever they are, they hold no tab, no line end and nothing that a terminal obeys. */
+    String field(byte[] bytes) {
+        if (isHex) {
+            return HexFormat.of().formatHex(bytes);
+        }
+        Optional<String> text = text(bytes);
+        StringBuilder field = new StringBuilder();
+        text.orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1))
+                .chars()
+                .forEach(unit -> {
+                    int named = "\\\t\n\r".indexOf(unit);
+                    if (named >= 0) {
+                        field.append('\\').append("\\tnr".charAt(named));
+                    } else if (Character.isISOControl(unit) || (text.isEmpty() && unit > '~')) {
+                        field.append(text.isPresent() && unit > 0x7f ? "\\xc2\\x" : "\\x")
+                                .append(HexFormat.of().toHexDigits((byte) unit));
+                    } else {
+                        field.append((char) unit);
+                    }
+                });
+        return field.toString();
+    }
+
+    /** As a field of JSON; under {@code name} and "Hex" if they are no UTF-8. */
+    void write(JsonGenerator json, String name, byte[] bytes) throws IOException {
+        Optional<String> printed = printed(bytes);
+        json.writeStringField(
+                printed.isPresent() ? name : name + "Hex",
+                printed.orElseGet(() -> HexFormat.of().formatHex(bytes)));
+    }
+
+    /** As an object of JSON. */
+    void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
+        json.writeStartObject();
+        write(json, "key", entry.keyBytes());
+        if (entry.isDeleted()) {
+            json.writeBooleanField("deleted", true);
+        } else if (withValue) {
+            write(json, "value", entry.valueBytes());
+        }
+        if (entry.revision() != Versioned.NO_REVISION) {
+            json.writeNumberField("revision", entry.revision());
+        }
+        json.writeEndObject();
     }
 
     /** Empty if they are no UTF-8. */

@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.TypeConversionException;
 
 /** A transaction with the words that it was typed in, to tell of it in the same. Position decides, so any word can be a key or a value. */
 final class TypedTransaction {
     static final String CONDITIONS = "if-absent KEY, if-present KEY, if-value KEY VALUE, if-revision KEY N";
-    static final String STEPS = "get KEY, set KEY VALUE, delete KEY, add KEY N, append KEY VALUE";
+    static final String STEPS = "get KEY, set KEY VALUE, delete KEY, add KEY N, append KEY VALUE, expire KEY TIME";
 
     /** A step as it was typed. */
     record Named(String verb, String key) {}
@@ -47,6 +48,7 @@ final class TypedTransaction {
                 case "delete", "del" -> then("delete", key, Step.delete(bytes));
                 case "add" -> then(verb, key, Step.add(bytes, number(next(words, verb))));
                 case "append" -> then(verb, key, Step.append(bytes, spelling.bytes(next(words, verb))));
+                case "expire" -> then(verb, key, expiring(bytes, next(words, verb)));
                 default -> throw expected("'" + verb + "' is no condition and no step");
             }
         }
@@ -83,6 +85,14 @@ final class TypedTransaction {
             throw expected("the words end too early after '" + verb + "'");
         }
         return words.next();
+    }
+
+    private static Step expiring(byte[] key, String time) throws IOException {
+        try {
+            return time.equals("never") ? Step.persist(key) : Step.expire(key, new Kv.Time().convert(time));
+        } catch (TypeConversionException e) {
+            throw new IOException(e.getMessage() + ", or never", e);
+        }
     }
 
     private static long number(String typed) throws IOException {

@@ -242,7 +242,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, status, placement, transfer, shell or help",
+                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, placement, transfer, shell or help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",

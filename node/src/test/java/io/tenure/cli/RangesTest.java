@@ -1,0 +1,250 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.Changes;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.Scan;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.client.Watch;
+import io.tenure.client.WatchPosition;
+import io.tenure.command.CommandOutput;
+import io.tenure.net.FreePorts;
+import io.tenure.node.TenureNode;
+import io.tenure.node.settings.Settings;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scans, expiry and watches, with a whole node, through the SDK and {@code kv}. */
+@Timeout(60)
+final class RangesTest {
+    @TempDir
+    private Path folder;
+
+    private final List<Integer> ports = FreePorts.find(2);
+    private final String address = "127.0.0.1:" + ports.get(1);
+    private final TenureClient client = TenureClient.connect(address);
+    private TenureNode node;
+
+    RangesTest() throws IOException {}
+
+    private void start(String more) throws IOException {
+        if (node != null) {
+            node.close();
+        }
+        node = TenureNode.start(Settings.parse(
+                "node0.yaml",
+                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0) + "', client: '"
+                        + address + "'}]\ndataDir: '" + folder + "'\n" + more));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        node.close();
+    }
+
+    private void setMany(String prefix, int count, String value) {
+        client.execute(Transaction.of(IntStream.range(0, count)
+                .mapToObj(i -> Step.set(prefix + i, value))
+                .toList()));
+    }
+
+    @Test
+    void pagesGoByUnsignedBytesBothWaysInEveryMode() throws IOException {
+        start("");
+        List<String> keys =
+                List.of("", "00", "61", "6100", "61ff", "61ffff", "62", "efbca1", "f09f9880", "ff", "ff".repeat(4096));
+        keys.forEach(key -> client.setBytes(HexFormat.of().parseHex(key), new byte[0]));
+        for (ReadMode mode : ReadMode.values()) {
+            Scan all = Scan.of(KeyRange.all())
+                    .withLimit(mode == ReadMode.LEASE ? 1 : 4)
+                    .withReadOptions(ReadOptions.of(mode));
+            assertThat(hexKeys(all)).isEqualTo(keys);
+            assertThat(hexKeys(all.reversed()))
+                    .isEqualTo(keys.stream().sorted(Comparator.reverseOrder()).toList());
+        }
+        assertThat(hexKeys(Scan.of(KeyRange.prefix(new byte[] {0x61, -1})))).containsExactly("61ff", "61ffff");
+        assertThat(hexKeys(Scan.of(KeyRange.key("a")))).containsExactly("61");
+        assertThat(client.count(KeyRange.prefix(new byte[] {-1}))).isEqualTo(2);
+        assertThat(client.count(KeyRange.between("", ""))).isZero();
+        assertThat(client.deleteAll(KeyRange.all())).isEqualTo(keys.size());
+    }
+
+    private List<String> hexKeys(Scan scan) {
+        return client.scanAll(scan)
+                .map(entry -> HexFormat.of().formatHex(entry.keyBytes()))
+                .toList();
+    }
+
+    @Test
+    void largeAnswersEndBetweenKeysOfAScanAndBetweenTransactionsOfAWatch() throws IOException {
+        start("");
+        Watch watch = client.watch(KeyRange.all());
+        for (String prefix : List.of("a", "b", "c")) {
+            setMany(prefix, 4, "x".repeat(200_000));
+        }
+        assertThat(client.scan(Scan.of(KeyRange.all())).entries()).hasSize(5);
+        assertThat(client.scan(Scan.of(KeyRange.all()).keysOnly()).entries()).hasSize(12);
+        for (String prefix : List.of("a", "b", "c")) {
+            assertThat(nextChanges(watch))
+                    .hasSize(4)
+                    .allMatch(entry -> entry.key().startsWith(prefix));
+        }
+    }
+
+    private static List<KeyEntry> nextChanges(Watch watch) {
+        return Stream.generate(watch::next)
+                .map(Changes::entries)
+                .filter(entries -> !entries.isEmpty())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void scansAndWatchesKeepTheWayBackAndADeletionTakesKeysFromBeforeTheSwitch() throws IOException {
+        start("formatMax: 1");
+        Watch watch = client.watch(KeyRange.key("k7"));
+        IntStream.range(0, 700)
+                .mapToObj(i -> client.setAsync("k" + i, "v"))
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertThat(nextChanges(watch)).map(KeyEntry::key).containsExactly("k7");
+        assertThat(client.count(KeyRange.prefix("k"))).isEqualTo(700);
+        start("limits: {valueBytesMax: 1KiB}");
+        assertThat(client.deleteAll(KeyRange.prefix("k"))).isEqualTo(700);
+        assertThat(nextChanges(watch)).map(KeyEntry::isDeleted).containsExactly(true);
+        assertThat(folder.resolve("logs_node_0/time.txt")).doesNotExist();
+    }
+
+    @Test
+    void whoWasAwayLongerThanTheLogReachesIsToldTheDifferencesOrAll() throws IOException {
+        String shortLog = "limits: {segmentBytes: 4KiB}\nsnapshots: {everyLogBytes: 4KiB, keepLogBytes: 0KiB}";
+        start(shortLog);
+        setMany("k/a", 1000, "v");
+        setMany("k/b", 10, "v");
+        Watch remembering = client.listAndWatch(KeyRange.prefix("k/"));
+        assertThat(remembering.next().isComplete()).isFalse();
+        Watch plain = client.watch(
+                KeyRange.prefix("k/"),
+                WatchPosition.parse(remembering.next().position().toString()));
+        long index = client.execute(Transaction.of(Step.delete("k/a5"), Step.set("k/b1", "new"), Step.delete("k/b9")))
+                .index();
+        while (LongStream.rangeClosed(1, index)
+                        .anyMatch(first -> Files.exists(folder.resolve("logs_node_0/logs-" + first + ".txt")))
+                || client.sessionIndex() < index + 10) {
+            client.set("filler", "x".repeat(5000));
+        }
+        start(shortLog);
+        List<Changes> parts = List.of(remembering.next(), remembering.next());
+        assertThat(parts)
+                .allMatch(Changes::isResync)
+                .noneMatch(Changes::startsOver)
+                .flatMap(Changes::entries)
+                .map(entry -> entry.key() + " " + entry.isDeleted())
+                .containsExactly("k/a5 true", "k/b1 false", "k/b9 true");
+        parts = List.of(plain.next(), plain.nextAsync().join());
+        assertThat(parts)
+                .map(part -> part.startsOver() + " " + part.entries().size() + " " + part.isComplete())
+                .containsExactly("true 1000 false", "false 8 true");
+    }
+
+    @Test
+    void aTimeToLiveIsKeptByAdditionsEndedBySetsAndOutlastsADamagedNote() throws IOException {
+        start("");
+        long begin = System.nanoTime();
+        Duration life = Duration.ofSeconds(1);
+        client.execute(Transaction.of(Stream.of("added", "kept", "set", "persisted")
+                        .map(key -> Step.set(key, "1").expiringIn(life))
+                        .toList())
+                .then(
+                        Step.add("added", 1),
+                        Step.set("kept", "2").keepingTimeToLive(),
+                        Step.set("set", "2"),
+                        Step.persist("persisted")));
+        Watch watch = client.watch(KeyRange.all());
+        Files.writeString(folder.resolve("logs_node_0/time.txt"), "time 999999 term 0\nchecksum 00000000\n");
+        start("");
+        assertThat(nextChanges(watch))
+                .allMatch(KeyEntry::isDeleted)
+                .map(KeyEntry::key)
+                .containsExactly("added", "kept");
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(life);
+        assertThat(client.expire("added", life).held()).isFalse();
+        assertThat(client.timeToLive("set")).isEmpty();
+    }
+
+    @Test
+    void aWriteFindsAKeyAbsentThatTheSweepHasNotReached() throws IOException {
+        start("");
+        client.execute(Transaction.of());
+        Watch watch = client.watch(KeyRange.key("k0"));
+        client.execute(Transaction.of(IntStream.range(0, 1000)
+                .mapToObj(i -> Step.set("k" + i, "7").expiringIn(Duration.ofMillis(200)))
+                .toList()));
+        boolean isGone = false;
+        while (!isGone) {
+            isGone = watch.next().entries().stream().anyMatch(KeyEntry::isDeleted);
+        }
+        assertThat(client.add("k999", 1).sum()).isEqualTo(1);
+    }
+
+    @Test
+    void theCommandsPrintALineForEachKeyWhateverItHolds() throws IOException {
+        start("");
+        String before = client.watch(KeyRange.all()).position().toString();
+        assertThat(kv("set", "a/1", "x\ty\n\u001b", "--ttl", "2h")).isEqualTo("0 OK\n");
+        client.setBytes(new byte[] {'a', '/', -1}, new byte[0]);
+        assertThat(kv("scan", "a/")).isEqualTo("0 a/1\tx\\ty\\n\\x1b\na/\\xff\t\n");
+        assertThat(kv("scan", "--reverse", "--limit", "1", "-o", "json"))
+                .startsWith("0 {\"keys\":[{\"keyHex\":\"612fff\",\"value\":\"\",")
+                .contains("\"more\":true");
+        assertThat(kv("scan", "--from", "a/2", "--count")).isEqualTo("0 1\n");
+        assertThat(kv("ttl", "a/1")).matches("0 7[12]\\d{5}\n");
+        assertThat(kv("expire", "a/1", "never") + kv("ttl", "a/1") + kv("ttl", "b"))
+                .isEqualTo("0 OK\n0 -1\n0 -2\n");
+        assertThat(kv("expire", "b", "1s")).startsWith("4 ");
+        assertThat(kv("watch", "--from", "a/2", "--list", "--changes", "1"))
+                .isEqualTo("0 RESYNC\nSET\ta/\\xff\t\nSYNCED\n");
+        assertThat(kv("delete-prefix", "")).startsWith("1 kv: the prefix is empty");
+        assertThat(kv("delete-prefix", "a/")).isEqualTo("0 2\n");
+        assertThat(kv("watch", "--key", "a/1", "--after", before, "--changes", "2"))
+                .isEqualTo("0 SET\ta/1\tx\\ty\\n\\x1b\nDEL\ta/1\n");
+        assertThat(kv("watch", "--after", "17")).startsWith("1 kv: '17' is no position");
+        assertThat(kv("scan", "--from", "b", "--before", "a")).startsWith("1 kv: the range ends before it starts");
+        assertThat(kv("set", "a", "b", "--ttl", "0s")).startsWith("1 kv: a time to live must be above 0");
+    }
+
+    /** The exit code, and all that is printed. */
+    private String kv(String... words) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        CommandOutput out = new CommandOutput(printed);
+        int code = Kv.run(
+                InputStream.nullInputStream(),
+                out,
+                out,
+                Stream.concat(Stream.of("--cluster", address), Stream.of(words)).toArray(String[]::new));
+        return code + " " + printed.toString(StandardCharsets.UTF_8);
+    }
+}
