@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
             TransactionsCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
+            RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,
             IdleCommand.class,

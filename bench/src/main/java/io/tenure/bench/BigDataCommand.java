@@ -57,7 +57,7 @@ final class BigDataCommand implements Callable<Integer> {
     private static final String KEY_PREFIX = "key-";
     private static final int KEY_BYTES = 16;
     /** What a node keeps of a key beside it and its value, and the share of a heap that is for data: what is overwritten during a snapshot needs room, too. */
-    private static final int BESIDE_BYTES = 28;
+    private static final int BESIDE_BYTES = 62;
 
     private static final double SLACK = 1.2;
     private static final double DATA_SHARE = 0.5;

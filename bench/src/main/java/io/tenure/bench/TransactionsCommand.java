@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Starts a cluster of processes of its own, kills its leaders and loses its answers, while clients add to a counter,"
-                    + " contend for a lock, change and read two keys together, and delete and compare-and-set a few keys. Then"
+                    + " contend for a lock, change and read two keys together, and delete and compare-and-set a few keys, which others watch. Then"
                     + " holds all that they were told against the log.",
             "Exit code 1 if anything is not as it should be, and the data then stays; 2 if it could not run."
         },
@@ -51,7 +51,7 @@ final class TransactionsCommand implements Callable<Integer> {
         if (violations.isEmpty()) {
             System.out.println(
                     "0 violations: the sum is exact, the lock had one holder at a time, no half transaction was"
-                            + " seen, every condition was judged truthfully.");
+                            + " seen, every condition was judged truthfully, watchers were told all.");
             cluster.tidyUp(plan.folder());
             return 0;
         }

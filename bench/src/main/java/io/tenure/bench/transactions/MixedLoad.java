@@ -24,8 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Four loads side by side, on keys of their own: a counter, a lock, two keys that change together, and deletes and compare-and-set on a
- * few keys. One thread controls it.
+ * Loads side by side, on keys of their own: a counter, two locks, two keys that change together, and deletes and compare-and-set on a few keys; and watchers of them all. One thread controls it.
  */
 public final class MixedLoad implements AutoCloseable {
     private static final String PREFIX = "tx-";
@@ -47,10 +46,13 @@ public final class MixedLoad implements AutoCloseable {
     private final Register lock = new Register(PREFIX + "lock", violations);
     private final List<Register> registers = new ArrayList<>();
     private final Twins twins;
+    private final Fencing fencing = new Fencing(PREFIX, violations);
     private final List<TenureClient> writers = new ArrayList<>();
     private final List<TenureClient> readers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
+    /** Null before the start. */
+    private Following following;
 
     private interface Turn {
         void take() throws InterruptedException;
@@ -88,6 +90,7 @@ public final class MixedLoad implements AutoCloseable {
                             .allMatch(node -> node.report().isPresent()));
         }
         await("the switch of formats", this::takesTransactions);
+        following = new Following(PREFIX, cluster, writers.get(0), violations);
         for (int i = 0; i < ADDERS; i++) {
             TenureClient client = writers.get(i % CLIENTS);
             repeat("adder", () -> counter.add(client, List.of()));
@@ -105,6 +108,11 @@ public final class MixedLoad implements AutoCloseable {
                             .askAnything(client));
         }
         startReaders();
+        for (TenureClient client : writers.subList(0, 2)) {
+            repeat("owner", () -> fencing.own(writing, client));
+        }
+        repeat("watcher", () -> following.watch(readers));
+        repeat("viewer", following::compareView);
     }
 
     private boolean takesTransactions() {
@@ -196,8 +204,10 @@ public final class MixedLoad implements AutoCloseable {
         try {
             counter.readTotal(writers.get(0));
             twins.counter().readTotal(writers.get(0));
-        } catch (NotDoneException e) {
-            violations.add("the counters can't be read: " + e.getMessage());
+            await("the expiry of the lock", () -> fencing.isFree(writers.get(0)));
+            following.finish();
+        } catch (NotDoneException | IllegalStateException e) {
+            violations.add("the last state can't be read: " + e.getMessage());
         }
     }
 
@@ -225,13 +235,18 @@ public final class MixedLoad implements AutoCloseable {
         counter.judge(versions);
         lock.judge(versions);
         twins.judge(versions);
+        fencing.judge(versions);
+        if (following != null) {
+            following.judge(versions);
+        }
         registers.forEach(register -> register.judge(versions));
         return violations.list();
     }
 
     /** After the stop: what was done, a line for each key. */
     public List<String> summary() {
-        List<String> lines = new ArrayList<>(List.of(counter.summary(), lock.summary(), twins.summary()));
+        List<String> lines = new ArrayList<>(
+                List.of(counter.summary(), lock.summary(), twins.summary(), fencing.summary(), following.summary()));
         registers.forEach(register -> lines.add(register.summary()));
         return lines;
     }
@@ -239,6 +254,9 @@ public final class MixedLoad implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
+        if (following != null) {
+            following.close();
+        }
         writers.forEach(TenureClient::close);
         readers.forEach(TenureClient::close);
     }
