@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,20 +70,7 @@ final class OperationsTest {
     @Test
     void theExamplesPrintWhatTheirPageSaysAndTheLogTellsEffects() throws IOException {
         start("");
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        OperationsExample.run(client, new PrintStream(printed, true, StandardCharsets.UTF_8));
-        List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/node/OperationsExample.java")).stream()
-                .filter(line -> line.startsWith(" ".repeat(8)))
-                .map(line -> line.substring(8))
-                .toList();
-        assertThat(Files.readAllLines(Path.of("../docs/clients.md")))
-                .filteredOn(line -> !line.isEmpty())
-                .containsSequence(code);
-        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
-                .isEqualTo(code.stream()
-                        .filter(line -> line.contains("; // "))
-                        .map(line -> line.replaceAll(".*; // ", ""))
-                        .toList());
+        checkExample("OperationsExample", OperationsExample::run);
         // A slow machine may add NO-OPs, by resends and elections.
         assertThat(Files.readAllLines(file("logs.txt")))
                 .map(line -> line.replaceAll(" \\d+$", ""))
@@ -96,6 +84,30 @@ final class OperationsTest {
                         "TXN SET drake 0 SET sam 100",
                         "TXN SET sam 70 SET drake 30 DEL visits",
                         "SET \\xff \\e");
+    }
+
+    private void checkExample(String name, BiConsumer<TenureClient, PrintStream> example) throws IOException {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        example.accept(client, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/node/" + name + ".java")).stream()
+                .filter(line -> line.startsWith(" ".repeat(8)))
+                .map(line -> line.substring(8))
+                .toList();
+        assertThat(Files.readAllLines(Path.of("../docs/clients.md")))
+                .filteredOn(line -> !line.isEmpty())
+                .containsSequence(code);
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .isEqualTo(code.stream()
+                        .filter(line -> line.contains("; // "))
+                        .map(line -> line.replaceAll(".*; // ", ""))
+                        .toList());
+    }
+
+    @Test
+    void theExamplesOfRangesAndRecipesPrintWhatTheirPageSays() throws IOException {
+        start("");
+        checkExample("RangesExample", RangesExample::run);
+        checkExample("RecipesExample", RecipesExample::run);
     }
 
     @Test
