@@ -127,6 +127,9 @@ public final class KeepAlive implements AutoCloseable {
             }
         }
         renew(batch);
+        if (client.isClosed() && held.isEmpty()) {
+            timer.shutdownNow();
+        }
     }
 
     private boolean endIfOver(HeldKey key) {
@@ -140,7 +143,7 @@ public final class KeepAlive implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // Both outcomes are handled.
     private void renew(List<HeldKey> keys) {
-        if (keys.isEmpty()) {
+        if (keys.isEmpty() || client.isClosed()) {
             return;
         }
         long untilNanos = trustedUntil(System.nanoTime());
