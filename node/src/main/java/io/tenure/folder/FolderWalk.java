@@ -7,6 +7,8 @@ import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotVisitor;
 import io.tenure.raft.EntryId;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -33,6 +35,18 @@ public final class FolderWalk {
     public SnapshotHeader readSnapshot(EntryId install, SnapshotVisitor visitor) throws IOException {
         String file = folder.snapshotOf(install);
         return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
+    }
+
+    /** Of the files that a node can do without, those that are not as they were written. */
+    public List<String> damagedNotes() throws IOException {
+        List<String> damaged = new ArrayList<>();
+        for (String name : List.of(LogFolder.FORMATS, LogFolder.TIME)) {
+            NoteFile note = new NoteFile(disk, folder.path(), name);
+            if (note.isDamaged()) {
+                damaged.add(note.path());
+            }
+        }
+        return damaged;
     }
 
     /**

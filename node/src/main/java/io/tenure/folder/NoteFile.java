@@ -32,6 +32,11 @@ record NoteFile(Disk disk, String folder, String name) {
                 : null;
     }
 
+    /** Whether it is there, and not as it was written. */
+    boolean isDamaged() throws IOException {
+        return disk.exists(path()) && read() == null;
+    }
+
     /** Puts it in its place whole, and durably. */
     void write(String lines) throws IOException {
         try (DiskFile file = disk.openNew(path() + TEMPORARY)) {

@@ -30,7 +30,7 @@ public final class TimeFile {
     }
 
     /**
-     * What it says; {@code otherwise} if it is missing or damaged.
+     * What it says; {@code otherwise} if it is missing, or damaged: then it is deleted.
      *
      * @throws JournalException if the disk fails
      */
@@ -45,6 +45,7 @@ public final class TimeFile {
                     LOGGER.warn(
                             "Damaged: {}: keys expire late unless a peer knows the time. The disk may be failing",
                             file.path());
+                    delete();
                 }
             }
         } catch (IOException e) {

@@ -115,6 +115,9 @@ public final class JournalCheck {
             }
             return new CountingEntries(pair);
         });
+        for (String note : walk.damagedNotes()) {
+            problems.add(new Problem(note, 0, "its checksum is wrong. A node starts without it", true));
+        }
         if (tagsLost > 0) {
             notes.add(tagsLost + " writes have lost their request numbers in a power failure");
         }
