@@ -156,8 +156,7 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
         json.writeBooleanField("found", found.isPresent());
         json.writeStringField("value", printed.orElse(null));
         if (found.isPresent() && printed.isEmpty()) {
-            json.writeStringField(
-                    "valueHex", HexFormat.of().formatHex(found.bytes().orElseThrow()));
+            json.writeBinaryField("valueBase64", found.bytes().orElseThrow());
         }
         if (found.revision() != Versioned.NO_REVISION) {
             json.writeNumberField("revision", found.revision());

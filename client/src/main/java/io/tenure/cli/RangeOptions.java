@@ -13,8 +13,8 @@ final class RangeOptions {
             description = "What the keys begin with, letter for letter (default: all keys).")
     private String prefix;
 
-    @Option(names = "--from", paramLabel = "KEY", description = "Instead of a prefix: from this key on.")
-    private String from;
+    @Option(names = "--start", paramLabel = "KEY", description = "Instead of a prefix: from this key on.")
+    private String start;
 
     @Option(names = "--before", paramLabel = "KEY", description = "Instead of a prefix: up to, but without, this key.")
     private String before;
@@ -23,9 +23,9 @@ final class RangeOptions {
     private String key;
 
     KeyRange range(Spelling spelling) throws IOException {
-        boolean hasBound = from != null || before != null;
+        boolean hasBound = start != null || before != null;
         if ((prefix != null && (hasBound || key != null)) || (hasBound && key != null)) {
-            throw new IOException("PREFIX, --key, and --from with --before exclude each other");
+            throw new IOException("PREFIX, --key, and --start with --before exclude each other");
         }
         if (prefix != null) {
             return KeyRange.prefix(spelling.bytes(prefix));
@@ -33,7 +33,7 @@ final class RangeOptions {
         if (key != null) {
             return KeyRange.key(spelling.bytes(key));
         }
-        byte[] start = spelling.bytes(from == null ? "" : from);
-        return before == null ? KeyRange.from(start) : KeyRange.between(start, spelling.bytes(before));
+        byte[] first = spelling.bytes(start == null ? "" : start);
+        return before == null ? KeyRange.from(first) : KeyRange.between(first, spelling.bytes(before));
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParentCommand;
         name = "scan",
         description = "Prints keys in order, a line for each: key, tab, value.",
         footer =
-                "%nTabs, line ends, backslashes and what is no text are printed as \\t, \\n, \\\\ and \\xHH. JSON has a line for each page.")
+                "%nTabs, line ends, backslashes and what is no text are printed as \\t, \\n, \\\\ and \\xHH. JSON has an object for each key.")
 final class ScanCommand implements Callable<Integer> {
     @ParentCommand
     private Kv kv;
@@ -63,28 +63,17 @@ final class ScanCommand implements Callable<Integer> {
         long left = limit;
         while (left > 0 && next.isPresent() && kv.out().failure().isEmpty()) {
             Page page = kv.client().scan(next.get().withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)));
-            print(page);
+            page.entries().forEach(this::print);
             left -= page.entries().size();
             next = page.next();
         }
         return Kv.DONE;
     }
 
-    private void print(Page page) {
+    private void print(KeyEntry entry) {
         if (kv.format() == Kv.Format.JSON) {
-            Answers.printJson(kv.out(), json -> {
-                json.writeArrayFieldStart("keys");
-                for (KeyEntry entry : page.entries()) {
-                    spelling.write(json, entry, !isKeysOnly);
-                }
-                json.writeEndArray();
-                json.writeBooleanField("more", page.next().isPresent());
-                json.writeNumberField("index", page.index());
-                json.writeStringField("position", page.position().toString());
-            });
-            return;
-        }
-        for (KeyEntry entry : page.entries()) {
+            Answers.printJson(kv.out(), json -> spelling.write(json, entry, !isKeysOnly));
+        } else {
             kv.out()
                     .print(spelling.field(entry.keyBytes())
                             + (isKeysOnly ? "" : '\t' + spelling.field(entry.valueBytes()))

@@ -55,27 +55,29 @@ final class Spelling {
         return field.toString();
     }
 
-    /** As a field of JSON; under {@code name} and "Hex" if they are no UTF-8. */
+    /** As a field of JSON; under {@code name} and "Base64" if they are no UTF-8. */
     void write(JsonGenerator json, String name, byte[] bytes) throws IOException {
         Optional<String> printed = printed(bytes);
-        json.writeStringField(
-                printed.isPresent() ? name : name + "Hex",
-                printed.orElseGet(() -> HexFormat.of().formatHex(bytes)));
+        if (printed.isPresent()) {
+            json.writeStringField(name, printed.get());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes);
+        }
     }
 
-    /** As an object of JSON. */
+    /** As fields of JSON; null is the value of a deletion, and the revision before the switch of formats. */
     void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
-        json.writeStartObject();
         write(json, "key", entry.keyBytes());
         if (entry.isDeleted()) {
-            json.writeBooleanField("deleted", true);
+            json.writeNullField("value");
         } else if (withValue) {
             write(json, "value", entry.valueBytes());
         }
-        if (entry.revision() != Versioned.NO_REVISION) {
+        if (entry.revision() == Versioned.NO_REVISION) {
+            json.writeNullField("revision");
+        } else {
             json.writeNumberField("revision", entry.revision());
         }
-        json.writeEndObject();
     }
 
     /** Empty if they are no UTF-8. */

@@ -34,11 +34,13 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--list", description = "Begin with the keys that there are.")
     private boolean lists;
 
+    @Option(names = "--from", paramLabel = "PLACE", description = "Go on behind a place that -o json has told.")
+    private String place;
+
     @Option(
-            names = "--after",
-            paramLabel = "POSITION",
-            description = "Go on from where watch or scan has told with -o json.")
-    private String after;
+            names = "--progress",
+            description = "Print PROGRESS and a place at the start, and when only other keys have changed.")
+    private boolean tellsProgress;
 
     @Option(names = "--changes", paramLabel = "N", description = "End once so many were printed, or more.")
     private Long changesMin;
@@ -83,8 +85,8 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private Watch begin() throws IOException {
-        if (lists && after != null) {
-            throw new IOException("--list and --after exclude each other");
+        if (lists && place != null) {
+            throw new IOException("--list and --from exclude each other");
         }
         if (changesMin != null && changesMin < 1) {
             throw new IOException("--changes is " + changesMin + "; it must be at least 1");
@@ -93,46 +95,55 @@ final class WatchCommand implements Callable<Integer> {
             throw new IOException("in the shell a watch needs an end: --for TIME or --changes N");
         }
         KeyRange range = keys.range(spelling);
-        if (after == null) {
+        if (place == null) {
             return lists
                     ? kv.client().watch(range, WatchPosition.START)
                     : kv.client().watch(range);
         }
         try {
-            return kv.client().watch(range, WatchPosition.parse(after));
+            return kv.client().watch(range, WatchPosition.parse(place));
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     private void print(Changes changes) {
-        if (kv.format() == Kv.Format.JSON) {
-            Answers.printJson(kv.out(), json -> {
-                json.writeArrayFieldStart("changes");
-                for (KeyEntry entry : changes.entries()) {
-                    spelling.write(json, entry, true);
-                }
-                json.writeEndArray();
-                json.writeBooleanField("resync", changes.isResync());
-                json.writeBooleanField("startsOver", changes.startsOver());
-                json.writeBooleanField("complete", changes.isComplete());
-                json.writeStringField("position", changes.position().toString());
-            });
-            return;
-        }
         if (changes.startsOver()) {
-            kv.out().println("RESYNC");
+            printMark("RESYNC", WatchPosition.START, false);
         }
-        for (KeyEntry entry : changes.entries()) {
-            String key = spelling.field(entry.keyBytes());
-            kv.out()
-                    .println(
-                            entry.isDeleted()
-                                    ? "DEL\t" + key
-                                    : "SET\t" + key + '\t' + spelling.field(entry.valueBytes()));
+        for (int i = 0; i < changes.entries().size(); i++) {
+            // A listing is whole only with its mark.
+            print(changes.entries().get(i), changes.isResync() ? WatchPosition.START : changes.positionAfter(i));
         }
         if (changes.isResync() && changes.isComplete()) {
-            kv.out().println("SYNCED");
+            printMark("SYNCED", changes.position(), false);
+        } else if (tellsProgress && !changes.isResync() && changes.entries().isEmpty()) {
+            printMark("PROGRESS", changes.position(), true);
+        }
+    }
+
+    private void print(KeyEntry entry, WatchPosition after) {
+        if (kv.format() == Kv.Format.JSON) {
+            Answers.printJson(kv.out(), json -> {
+                json.writeStringField("type", entry.isDeleted() ? "DELETE" : "SET");
+                spelling.write(json, entry, true);
+                json.writeStringField("place", after.toString());
+            });
+        } else if (entry.isDeleted()) {
+            kv.out().println("DEL\t" + spelling.field(entry.keyBytes()));
+        } else {
+            kv.out().println("SET\t" + spelling.field(entry.keyBytes()) + '\t' + spelling.field(entry.valueBytes()));
+        }
+    }
+
+    private void printMark(String type, WatchPosition at, boolean isPlaceInText) {
+        if (kv.format() == Kv.Format.JSON) {
+            Answers.printJson(kv.out(), json -> {
+                json.writeStringField("type", type);
+                json.writeStringField("place", at.toString());
+            });
+        } else {
+            kv.out().println(isPlaceInText ? type + '\t' + at : type);
         }
     }
 }

@@ -38,6 +38,23 @@ public final class Changes {
         return new WatchPosition(told.index());
     }
 
+    /**
+     * For who takes {@link #entries} one by one: a watch from here tells what follows that entry, and all of its transaction again unless it
+     * is the last of that. {@link WatchPosition#START} within a listing.
+     *
+     * @throws IndexOutOfBoundsException if there is no such entry
+     */
+    public WatchPosition positionAfter(int entry) {
+        long index = entries.get(entry).revision();
+        if (entry == entries.size() - 1) {
+            return position();
+        }
+        if (isResync()) {
+            return WatchPosition.START;
+        }
+        return new WatchPosition(entries.get(entry + 1).revision() == index ? index - 1 : index);
+    }
+
     @Override
     public String toString() {
         return (isResync() ? "resync " : "") + entries + " up to " + position();

@@ -2,6 +2,8 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.Changes;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
@@ -14,6 +16,8 @@ import io.tenure.client.Transaction;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
 import io.tenure.command.CommandOutput;
+import io.tenure.disk.FileDisk;
+import io.tenure.journal.JournalCheck;
 import io.tenure.net.FreePorts;
 import io.tenure.node.TenureNode;
 import io.tenure.node.settings.Settings;
@@ -27,6 +31,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -184,7 +189,12 @@ final class RangesTest {
                         Step.set("set", "2"),
                         Step.persist("persisted")));
         Watch watch = client.watch(KeyRange.all());
+        node.close();
         Files.writeString(folder.resolve("logs_node_0/time.txt"), "time 999999 term 0\nchecksum 00000000\n");
+        assertThat(JournalCheck.check(
+                                new FileDisk(), folder.resolve("logs_node_0").toString())
+                        .problems())
+                .anyMatch(problem -> problem.file().endsWith("time.txt") && problem.isMendedAtStart());
         start("");
         assertThat(nextChanges(watch))
                 .allMatch(KeyEntry::isDeleted)
@@ -218,22 +228,72 @@ final class RangesTest {
         client.setBytes(new byte[] {'a', '/', -1}, new byte[0]);
         assertThat(kv("scan", "a/")).isEqualTo("0 a/1\tx\\ty\\n\\x1b\na/\\xff\t\n");
         assertThat(kv("scan", "--reverse", "--limit", "1", "-o", "json"))
-                .startsWith("0 {\"keys\":[{\"keyHex\":\"612fff\",\"value\":\"\",")
-                .contains("\"more\":true");
-        assertThat(kv("scan", "--from", "a/2", "--count")).isEqualTo("0 1\n");
+                .matches("0 \\{\"keyBase64\":\"YS//\",\"value\":\"\",\"revision\":\\d+}\n");
+        assertThat(kv("scan", "--start", "a/2", "--count")).isEqualTo("0 1\n");
         assertThat(kv("ttl", "a/1")).matches("0 7[12]\\d{5}\n");
         assertThat(kv("expire", "a/1", "never") + kv("ttl", "a/1") + kv("ttl", "b"))
                 .isEqualTo("0 OK\n0 -1\n0 -2\n");
         assertThat(kv("expire", "b", "1s")).startsWith("4 ");
-        assertThat(kv("watch", "--from", "a/2", "--list", "--changes", "1"))
+        assertThat(kv("watch", "--start", "a/2", "--list", "--changes", "1"))
                 .isEqualTo("0 RESYNC\nSET\ta/\\xff\t\nSYNCED\n");
         assertThat(kv("delete-prefix", "")).startsWith("1 kv: the prefix is empty");
         assertThat(kv("delete-prefix", "a/")).isEqualTo("0 2\n");
-        assertThat(kv("watch", "--key", "a/1", "--after", before, "--changes", "2"))
+        assertThat(kv("watch", "--key", "a/1", "--from", before, "--changes", "2"))
                 .isEqualTo("0 SET\ta/1\tx\\ty\\n\\x1b\nDEL\ta/1\n");
-        assertThat(kv("watch", "--after", "17")).startsWith("1 kv: '17' is no position");
-        assertThat(kv("scan", "--from", "b", "--before", "a")).startsWith("1 kv: the range ends before it starts");
+        assertThat(kv("watch", "--from", "17")).startsWith("1 kv: '17' is no position");
+        assertThat(kv("scan", "--start", "b", "--before", "a")).startsWith("1 kv: the range ends before it starts");
         assertThat(kv("set", "a", "b", "--ttl", "0s")).startsWith("1 kv: a time to live must be above 0");
+    }
+
+    @Test
+    void eachLineOfJsonHasThePlaceFromWhichNothingIsLostAndTransactionsAreWhole() throws IOException {
+        start("");
+        client.set("k/old", "0");
+        assertThat(kv("scan", "k/", "-o", "json"))
+                .isEqualTo("0 {\"key\":\"k/old\",\"value\":\"0\",\"revision\":null}\n");
+        String start = client.watch(KeyRange.all()).position().toString();
+        client.set("k/a", "1");
+        long revision = client.execute(Transaction.of(Step.delete("k/a"), Step.set("k/b", "2")))
+                .revision();
+        client.setBytes("k/c".getBytes(StandardCharsets.UTF_8), new byte[] {-1});
+
+        List<JsonNode> lines = jsonLines("watch", "k/", "--from", start, "--changes", "4");
+        assertThat(lines.get(1).toString())
+                .startsWith(
+                        "{\"type\":\"DELETE\",\"key\":\"k/a\",\"value\":null,\"revision\":" + revision + ",\"place\":");
+        assertThat(lines.get(3).get("valueBase64").asText()).isEqualTo("/w==");
+        assertThat(kv("get", "k/c", "--revision", "-o", "json")).contains("\"valueBase64\":\"/w==\"");
+        Map.of(0, 1, 1, 1, 2, 3)
+                .forEach((last, next) -> assertThat(jsonLines(
+                                "watch",
+                                "k/",
+                                "--from",
+                                lines.get(last).get("place").asText(),
+                                "--changes",
+                                "1"))
+                        .as("behind line %d", last)
+                        .isEqualTo(lines.subList(next, lines.size())));
+
+        List<JsonNode> listed = jsonLines("watch", "k/b", "--list", "--changes", "1");
+        assertThat(listed).map(line -> line.get("type").asText()).containsExactly("RESYNC", "SET", "SYNCED");
+        assertThat(listed.get(1).get("place").asText()).isEqualTo(WatchPosition.START.toString());
+        assertThat(kv("watch", "other/", "--from", start, "--progress", "--for", "1ms"))
+                .isEqualTo("0 PROGRESS\t" + listed.get(2).get("place").asText() + "\n");
+    }
+
+    private List<JsonNode> jsonLines(String... words) {
+        String printed =
+                kv(Stream.concat(Stream.of("-o", "json"), Stream.of(words)).toArray(String[]::new));
+        assertThat(printed).startsWith("0 ");
+        return printed.substring(2).lines().map(RangesTest::json).toList();
+    }
+
+    private static JsonNode json(String line) {
+        try {
+            return new ObjectMapper().readTree(line);
+        } catch (IOException e) {
+            throw new AssertionError("no JSON: " + line, e);
+        }
     }
 
     /** The exit code, and all that is printed. */
