@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 
 /**
  * How the JVM's heap is shared out. Keys and values get what is left of three quarters once the entries kept for slow peers, the table
- * of sessions, and all that has a limit of its own have had theirs; a quarter is for the collector to work in.
+ * of sessions, and all that has a limit of its own have had theirs; a quarter is for the collector to work in, and for watches, which take 20 MiB at most.
  */
 final class Heap {
     /** Code, queues, buffers, what a snapshot is written from: what a node takes though it holds nothing, and twice that. */

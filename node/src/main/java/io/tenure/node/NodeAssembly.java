@@ -79,7 +79,9 @@ final class NodeAssembly {
 
     private static final int DELETIONS_SHARE = 4;
 
-    /** Of what is kept of the log for slow followers, so much again is for slow watchers. */
+    /** Watches keep so much of recent changes, of older ones, and of entries that wait: no more than a share of the log's window. */
+    private static final long HISTORY_BYTES_MAX = 4 << 20;
+
     private static final int HISTORY_SHARE = 4;
 
     private final Bell raftBell = new Bell();
@@ -128,7 +130,8 @@ final class NodeAssembly {
         formats = new MemberFormats(settings.formatMax(), formatsFile.read(), logBell);
         store = new StateMachine(seams.memory());
         dump = dump(settings, seams);
-        history = new HistoryFeed(limits.logWindowBytesMax() / HISTORY_SHARE, gatewayBell, logBell);
+        history = new HistoryFeed(
+                Math.min(HISTORY_BYTES_MAX, limits.logWindowBytesMax() / HISTORY_SHARE), gatewayBell, logBell);
         Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, gatewayBell, raftBell);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftRings.APPLY_BATCHES_MAX, applierBell, raftBell);
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(RaftRings.SNAPSHOT_TASKS_MAX, snapshotBell);

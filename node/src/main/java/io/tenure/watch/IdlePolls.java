@@ -46,6 +46,15 @@ final class IdlePolls {
         return true;
     }
 
+    boolean isEmpty() {
+        return byLength.isEmpty();
+    }
+
+    /** How many lookups a change costs. */
+    int prefixLengths() {
+        return byLength.size();
+    }
+
     /** Those whose span may have the key, in a list of their own. */
     List<Poll> near(byte[] key) {
         List<Poll> found = new ArrayList<>();

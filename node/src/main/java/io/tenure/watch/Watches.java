@@ -178,7 +178,11 @@ public final class Watches {
     }
 
     private void onChanged(byte[] key) {
-        work += KEY_WORK;
+        if (work > 2 * WORK_A_TURN && !idle.isEmpty()) {
+            // One entry can't be cut in two, but the searches of those who are woken can wait.
+            all.forEach(this::wake);
+        }
+        work += KEY_WORK + (long) idle.prefixLengths() * key.length;
         for (Poll poll : idle.near(key)) {
             work += COMPARISON_WORK;
             if (poll.span.contains(key)) {
@@ -263,7 +267,7 @@ public final class Watches {
                 return;
             }
             if (window == recent) {
-                idle.add(poll);
+                waitOrLeave(poll);
                 return;
             }
         }
@@ -274,6 +278,15 @@ public final class Watches {
                             WatchReply.newBuilder().setCompacted(true).build());
         } else {
             behind.add(poll);
+        }
+    }
+
+    /** A watcher asks the nearest node first each time, and must not lose its whole wait at one that is cut off. */
+    private void waitOrLeave(Poll poll) {
+        if (isCurrent.getAsBoolean()) {
+            idle.add(poll);
+        } else {
+            end(poll).onNotCurrent();
         }
     }
 

@@ -77,10 +77,40 @@ final class WatchesTest implements Watcher {
         poll(9);
         feed.onApplied(1, entries("SET b 1", "EXPIRE a 5"));
         pass(1);
-        isCurrent = false;
         poll(2);
+        isCurrent = false;
         pass(1);
         assertThat(told).containsExactly("0 up to 2", "not current", "not current");
+    }
+
+    @Test
+    void aNodeThatIsCutOffTellsWhatItHasAndThenLetsNobodyWait() {
+        poll(0);
+        feed.onApplied(1, entries("SET a 1"));
+        pass(0);
+        isCurrent = false;
+        poll(0);
+        poll(1);
+        assertThat(told).containsExactly("1 up to 1", "1 up to 1", "not current");
+    }
+
+    @Test
+    void aLargeTransactionIsComparedWithManyRangesOverManyTurns() {
+        for (int i = 0; i < 1000; i++) {
+            watches.poll(
+                    new Span(
+                            ("k" + (1000 + i)).getBytes(StandardCharsets.UTF_8), "k3".getBytes(StandardCharsets.UTF_8)),
+                    WatchRequest.newBuilder().setWaitMillis(1000).build(),
+                    this);
+        }
+        pass(0);
+        feed.onApplied(1, entries("TXN" + " DEL k4".repeat(999) + " DEL k2"));
+        int turns = 1;
+        while (watches.turn()) {
+            turns++;
+        }
+        assertThat(turns).isGreaterThan(5);
+        assertThat(told).hasSize(1000).containsOnly("1 up to 1");
     }
 
     @Test
