@@ -17,6 +17,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
+import io.tenure.raft.TimeReading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -235,7 +236,11 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : persists.drain(group::add, TURN_COUNT_MAX);
-        journal.noteTime(keys.timeFile(), keys.time().wanted());
+        TimeReading time = keys.time().wanted();
+        // Only a time that has gone back must precede the entries; any other does not hold them up.
+        if (taken == 0 || waited || time.millis() < keys.timeFile().noted().millis()) {
+            journal.noteTime(keys.timeFile(), time);
+        }
         if (taken == 0) {
             return 0;
         }
@@ -248,6 +253,7 @@ public final class LogAgent implements Stage {
         long seq = group.get(taken - 1).seq();
         group.clear();
         persisted.accept(seq);
+        journal.noteTime(keys.timeFile(), time);
         return taken;
     }
 

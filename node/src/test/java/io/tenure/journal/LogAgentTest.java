@@ -46,6 +46,9 @@ final class LogAgentTest {
     private long nowNanos = Long.MAX_VALUE - 7;
     private long commit;
     private final HistoryFeed history = new HistoryFeed(2 << 20, () -> {}, () -> {});
+    private final TimeNote time = new TimeNote(TimeReading.ZERO, () -> {});
+    private final TimeFile timeFile = new TimeFile(disk, FOLDER);
+    private final List<Long> notedWhenPersisted = new ArrayList<>();
     private Journal journal = JournalFixture.open(disk);
     private LogAgent agent = agent(() -> commit);
 
@@ -56,7 +59,10 @@ final class LogAgentTest {
                 persists,
                 fetches,
                 commitIndex,
-                persisted::add,
+                seq -> {
+                    persisted.add(seq);
+                    notedWhenPersisted.add(timeFile.noted().millis());
+                },
                 each -> fetched.add((Input.Fetched) each),
                 new LogAgent.SnapshotSeams(0, new Inbox<>(4, () -> {}), received -> {}),
                 new LogAgent.PeerSeams(
@@ -66,8 +72,7 @@ final class LogAgentTest {
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, FOLDER)),
-                new LogAgent.KeySeams(
-                        new TimeNote(TimeReading.ZERO, () -> {}), new TimeFile(disk, FOLDER), history, history::answer),
+                new LogAgent.KeySeams(time, timeFile, history, history::answer),
                 new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }
 
@@ -80,6 +85,18 @@ final class LogAgentTest {
             agent.doWork();
             assertThat(history.takeAnswer().entries()).hasSize((int) Math.min(2, commit));
         }
+    }
+
+    @Test
+    void entriesWaitOnlyForATimeThatHasGoneBack() {
+        time.offer(TimeReading.of(0, 5000));
+        persists.offer(append(1, 1, set(1, 0)));
+        agent.doWork();
+        assertThat(new TimeFile(disk, FOLDER).read(TimeReading.ZERO).millis()).isEqualTo(5000);
+        time.offer(TimeReading.of(0, 3000));
+        persists.offer(append(2, 2, set(2, 0)));
+        agent.doWork();
+        assertThat(notedWhenPersisted).containsExactly(0L, 3000L);
     }
 
     @Test
