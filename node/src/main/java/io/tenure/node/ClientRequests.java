@@ -116,7 +116,8 @@ final class ClientRequests implements ClientRing.Handler {
     /** Tells that the request is refused, and forgets it. */
     void refuse(long ticket, Outcome outcome) {
         if (ticket == Input.NO_TICKET) {
-            return; // The next sweep finds those keys again.
+            expiry.onRefused();
+            return;
         }
         takeQuery(ticket);
         sessionTickets.remove(ticket);

@@ -88,12 +88,17 @@ final class Expiry {
         }
         sweptNanos = turnNanos;
         List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_A_SWEEP);
-        sweptKey = due.size() < KEYS_A_SWEEP ? null : due.get(due.size() - 1);
+        sweptKey = due.size() < KEYS_A_SWEEP || !tip.get().catchUp() ? null : due.get(due.size() - 1);
         deleteOverdue(
                 due.stream()
                         .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
                         .toList(),
                 tip.get());
+    }
+
+    /** The core has not taken a line of deletions: the next sweep finds those keys again. */
+    void onRefused() {
+        sweptKey = null;
     }
 
     /** Appends the deletions of those that are overdue. No write of any of them may wait to be proposed. */

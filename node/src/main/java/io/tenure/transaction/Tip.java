@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * The keys as they will be once all of a leader's log is applied: the store, and over it what the lines beyond it do. Those are read only when
- * a transaction asks, so plain SETs pay nothing. The applier goes on meanwhile, but only with keys that are answered from here. Good for one
+ * a transaction asks or keys expire; else plain SETs pay nothing. The applier goes on meanwhile, but only with keys that are answered from here. Good for one
  * leadership, in which the log is never cut. Confined to the raft agent's thread.
  */
 public final class Tip {
