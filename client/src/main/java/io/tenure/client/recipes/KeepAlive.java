@@ -64,7 +64,7 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     /**
-     * Makes the key, and keeps it; empty if it is there already. If the outcome is unknown, a key that was made expires.
+     * Makes the key, and keeps it; empty if it is there already, or the answers came too late to trust it. If the outcome is unknown, a key that was made expires.
      *
      * @throws IllegalStateException if this is closed
      */
@@ -88,6 +88,11 @@ public final class KeepAlive implements AutoCloseable {
             }
         }
         HeldKey made = new HeldKey(client, key, value, result.revision(), trustedUntil(sentNanos));
+        if (!made.isHeld()) {
+            log.warn("a key is given back: to make it took most of its time to live of {} ms", timeToLive.toMillis());
+            made.close();
+            return Optional.empty();
+        }
         held.add(made);
         if (isClosed()) {
             made.close();
