@@ -61,6 +61,12 @@ final class KeyPage {
         return -low - 1;
     }
 
+    /** Whether it has keys, and all come before that one. */
+    boolean endsBefore(byte[] key, int from, int to) {
+        int start = count == 0 ? -1 : startOf(count - 1);
+        return start >= 0 && Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to) < 0;
+    }
+
     /** A copy. */
     byte[] key(int place) {
         int start = startOf(place);
@@ -117,6 +123,10 @@ final class KeyPage {
 
     /** Drops the keys from that place on. */
     void cutAt(int place) {
+        if (place == count - 1) {
+            remove(place); // As whenever the keys of a snapshot have filled a page.
+            return;
+        }
         KeyPage before = new KeyPage();
         before.bytes = bytes.clone();
         count = 0;

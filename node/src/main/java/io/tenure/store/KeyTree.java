@@ -29,6 +29,10 @@ final class KeyTree {
             return children == null;
         }
 
+        private Node lastChild() {
+            return children.get(children.size() - 1);
+        }
+
         private int childFor(byte[] key, int from, int to) {
             return Math.abs(page.search(key, from, to) + 1);
         }
@@ -60,8 +64,35 @@ final class KeyTree {
         return heldBytes;
     }
 
-    /** Adds a key that is absent. Full nodes are split on the way down, so each parent can take a bound. */
+    /** Adds a key that is absent. */
     void add(byte[] key, int from, int to) {
+        Node last = lastLeafFor(key, from, to);
+        Node leaf = last != null ? last : leafWithRoom(key, from, to);
+        int place = last != null ? last.page.count() : -leaf.page.search(key, from, to) - 1;
+        heldBytes -= leaf.heldBytes();
+        leaf.page.insert(place, key, from, to);
+        heldBytes += leaf.heldBytes();
+        leaf.size++;
+        dataBytes += dataBytesOf(to - from);
+    }
+
+    /** The last leaf, if the key follows all others and fits there, as nearly each of a snapshot does; else null. Counts it above that. */
+    private Node lastLeafFor(byte[] key, int from, int to) {
+        Node last = root;
+        while (!last.isLeaf()) {
+            last = last.lastChild();
+        }
+        if (!last.page.hasRoom(to - from) || !last.page.endsBefore(key, from, to)) {
+            return null;
+        }
+        for (Node node = root; node != last; node = node.lastChild()) {
+            node.size++;
+        }
+        return last;
+    }
+
+    /** The leaf where the key belongs; counts it above that. Full nodes are split on the way down, so each parent can take a bound. */
+    private Node leafWithRoom(byte[] key, int from, int to) {
         if (!root.page.hasRoom(to - from)) {
             Node above = new Node(false);
             above.children.add(root);
@@ -78,17 +109,13 @@ final class KeyTree {
             KeyPage page = node.children.get(place).page;
             if (!page.hasRoom(to - from)) {
                 // Keys that ascend leave full pages behind.
-                boolean ascends = isAtEnd && page.search(key, from, to) == -page.count() - 1;
+                boolean ascends = isAtEnd && page.endsBefore(key, from, to);
                 split(node, place, ascends ? page.count() - 1 : page.count() / 2);
                 place = node.childFor(key, from, to);
             }
             node = node.children.get(place);
         }
-        heldBytes -= node.heldBytes();
-        node.page.insert(-node.page.search(key, from, to) - 1, key, from, to);
-        heldBytes += node.heldBytes();
-        node.size++;
-        dataBytes += dataBytesOf(to - from);
+        return node;
     }
 
     private void split(Node parent, int place, int kept) {
