@@ -33,7 +33,8 @@ public record Verdict(
     /** What all values in it hold of memory. */
     public long valueBytes() {
         long bytes = failedKey == null ? 0 : failedKey.heldBytes();
-        for (Step step : steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            Step step = steps.get(i);
             bytes += step.decimal.length() + (step.previous == null ? 0 : step.previous.heldBytes());
         }
         return bytes;

@@ -120,7 +120,8 @@ public final class Trial {
 
     /** To set or delete a key, by presence or revision, its value need not be copied. */
     private static boolean needsValues(TransactionRequest request) {
-        for (KeyStep step : request.getStepsList()) {
+        for (int i = 0; i < request.getStepsCount(); i++) {
+            KeyStep step = request.getSteps(i);
             boolean replaces = step.getKind() == StepKind.SET || step.getKind() == StepKind.DELETE;
             if (!replaces || step.getReturnPrevious() || comparesValue(step.getConditionsList())) {
                 return true;
@@ -130,8 +131,8 @@ public final class Trial {
     }
 
     private static boolean comparesValue(List<KeyCondition> conditions) {
-        for (KeyCondition condition : conditions) {
-            if (condition.hasValue()) {
+        for (int i = 0; i < conditions.size(); i++) {
+            if (conditions.get(i).hasValue()) {
                 return true;
             }
         }
@@ -152,7 +153,8 @@ public final class Trial {
             return failed(failedAt, request.getConditions(failedAt).getKey());
         }
         List<Verdict.Step> steps = new ArrayList<>(request.getStepsCount());
-        for (KeyStep step : request.getStepsList()) {
+        for (int i = 0; i < request.getStepsCount(); i++) {
+            KeyStep step = request.getSteps(i);
             Verdict.Step taken = take(step);
             if (taken == null) {
                 return failed(request.getConditionsCount() + steps.size(), step.getKey());
