@@ -11,7 +11,7 @@
 # The scope: --terms N, --elections N (timers that fire), --commands N, --crashes N, --duplicates N (default: any number),
 # --ticks N (steps of time), --lease-ticks N (how many make a lease), --skew 0|1 (clocks as slow or fast as the bound allows),
 # --pre-votes 0|1 (by message, or all given), --slow-disk 0|1 (writes take time), --quorum-reads N (ReadIndex),
-# --conditions 0|1 (those are conditions that do not hold; they need a tick),
+# --conditions 0|1 (those are conditions that do not hold; they need a tick), --deadlines 0|1 (cluster time runs; needs a tick, too),
 # --stepped-reads N, --strict 0|1 (strictLease), --distinct 0|1 (nodes that differ in name alone are told apart).
 # The limits: --states N, --seconds N.
 #

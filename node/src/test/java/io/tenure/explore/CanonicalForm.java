@@ -88,6 +88,7 @@ final class CanonicalForm {
         any(node.raft);
         any(node.output);
         any(node.hardState);
+        any(node.notedTime);
         any(node.platter);
         any(node.writes);
         boolean runOut = node.scope.steppedReads == 0 && node.published != null && node.published.endNanos() - now <= 0;

@@ -170,7 +170,7 @@ final class Explorer {
             }
         }
         if (within(history.ticks() < scope.ticks, Bound.TIME)) {
-            pass(history.withTick());
+            pass(history.withTick(scope.tickMillisMax()));
         }
     }
 
@@ -281,6 +281,9 @@ final class Explorer {
             System.arraycopy(facts, 0, nextFacts, 0, NODES);
             nextFacts[node] = after;
             history = before.after(facts[node], outcome, nextFacts, node);
+        }
+        if (scope.deadlines && history.commands() == 1 && history.timeMillisMax() < 0) {
+            history = history.withDeadline(after.timeMillis);
         }
         next[0] = history.equals(histories.get(row[0])) ? row[0] : histories.id(history);
         transitions++;

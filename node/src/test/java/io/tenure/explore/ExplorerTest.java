@@ -24,6 +24,7 @@ class ExplorerTest {
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --skew 1",
                 "--terms 1 --commands 1 --crashes 0 --ticks 0 --quorum-reads 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 1 --elections 1 --quorum-reads 1 --conditions 1",
+                "--terms 1 --commands 1 --crashes 0 --ticks 1 --elections 1 --deadlines 1",
                 "--terms 1 --commands 0 --crashes 0 --ticks 0 --pre-votes 1",
                 "--terms 2 --commands 0 --crashes 0 --ticks 0",
                 "--terms 2 --commands 0 --crashes 0 --ticks 1 --elections 2",

@@ -26,6 +26,7 @@ final class Facts {
     final long platter;
     final int commit;
     final int writes;
+    final long timeMillis;
     /** Which of the disk writes under way have both entries and a hard state, as bits. */
     final int tearable;
     /** Term of the lease that readers may use at this moment, or -1. */
@@ -59,6 +60,7 @@ final class Facts {
         platter = Entries.pack(run.platter);
         commit = (int) raft.commitIndex();
         writes = run.writes.size();
+        timeMillis = raft.timeMillis();
         tearable = tearable(run);
         Lease lease = run.published;
         boolean leased = lease != null && lease.endNanos() - run.now > 0;

@@ -12,6 +12,7 @@ import io.tenure.sim.Violation;
  * @param seen index of the newest write that was acknowledged to, or could have been read by, anybody
  * @param quorumFloor {@code seen} when the read by quorum that is under way was asked, or -1
  * @param steppedFloor the same of the lease read that is under way
+ * @param timeMillisMax the cluster time that the first write's deadline counts from, and the time that has passed since; -1 before
  */
 record History(
         long leaders,
@@ -26,8 +27,9 @@ record History(
         int quorumReads,
         int quorumFloor,
         int steppedReads,
-        int steppedFloor) {
-    static final History BEGIN = new History(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, 0, -1);
+        int steppedFloor,
+        long timeMillisMax) {
+    static final History BEGIN = new History(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, 0, -1, -1);
 
     /** The same with the nodes renamed. */
     History renamed(int[] names) {
@@ -49,7 +51,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     /** The same with nothing used up of the scope; but for commands and reads, as what comes next depends on them. */
@@ -67,7 +70,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     /** Whether no more of the scope is used up than in another history. */
@@ -92,7 +96,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     History withElection() {
@@ -109,7 +114,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     History withCrash() {
@@ -126,7 +132,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     History withDuplicate() {
@@ -143,10 +150,11 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
-    History withTick() {
+    History withTick(long millis) {
         return new History(
                 leaders,
                 committed,
@@ -160,7 +168,26 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax < 0 ? timeMillisMax : timeMillisMax + millis);
+    }
+
+    History withDeadline(long fromMillis) {
+        return new History(
+                leaders,
+                committed,
+                inTerms,
+                seen,
+                commands,
+                elections,
+                crashes,
+                duplicates,
+                ticks,
+                quorumReads,
+                quorumFloor,
+                steppedReads,
+                steppedFloor,
+                fromMillis);
     }
 
     History withQuorumRead() {
@@ -177,7 +204,8 @@ record History(
                 quorumReads + 1,
                 seen,
                 steppedReads,
-                steppedFloor);
+                steppedFloor,
+                timeMillisMax);
     }
 
     History withSteppedRead() {
@@ -194,7 +222,8 @@ record History(
                 quorumReads,
                 quorumFloor,
                 steppedReads + 1,
-                seen);
+                seen,
+                timeMillisMax);
     }
 
     /** What is noted when {@code node} has gone from {@code before} to what it is now among {@code all}. */
@@ -264,7 +293,8 @@ record History(
                 quorumReads,
                 newQuorumFloor,
                 steppedReads,
-                newSteppedFloor);
+                newSteppedFloor,
+                timeMillisMax);
     }
 
     private long checkElection(Facts leader) {
@@ -330,6 +360,7 @@ record History(
         int last = Entries.termAt(committed, Entries.length(committed));
         for (Facts each : all) {
             checkBacking(each, all);
+            checkTime(each);
             require(
                     each.leaseTerm < 0 || each.leaseTerm >= last,
                     "LeaseDisjointFromCommit",
@@ -342,6 +373,16 @@ record History(
                     checkMatching(all[i], all[j].log);
                 }
             }
+        }
+    }
+
+    private void checkTime(Facts node) {
+        for (int index = 1; index <= Entries.length(node.log) && timeMillisMax >= 0; index++) {
+            require(
+                    Entries.numberAt(node.log, index) != 1 || node.timeMillis <= timeMillisMax,
+                    "NothingExpiresEarly",
+                    node,
+                    "has cluster time " + node.timeMillis + ", where its deadline allows " + timeMillisMax);
         }
     }
 

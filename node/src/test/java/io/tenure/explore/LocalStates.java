@@ -264,7 +264,7 @@ final class LocalStates {
         }
         leases.sort((a, b) -> Integer.compare(order(a), order(b)));
         return new Message.RequestVoteReply(
-                reply.term(), reply.preVote(), reply.granted(), reply.requestTerm(), leases);
+                reply.term(), reply.preVote(), reply.granted(), reply.requestTerm(), leases, reply.time());
     }
 
     private static Release renamed(Release release, int[] names) {
@@ -289,7 +289,9 @@ final class LocalStates {
                 append.leaderCommit(),
                 append.leaseMillis(),
                 append.leaseEpoch(),
-                1);
+                1,
+                null,
+                append.timeMillis());
         return messageId(deliver.from(), receivers.get(message), plain);
     }
 

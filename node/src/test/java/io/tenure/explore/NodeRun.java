@@ -13,6 +13,7 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.Role;
+import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.Violation;
 import java.util.ArrayDeque;
@@ -68,6 +69,9 @@ final class NodeRun {
 
     // The disk.
     HardState hardState = HardState.INITIAL;
+    /** The most that a node may note; to note less is always safe. */
+    TimeReading notedTime = TimeReading.ZERO;
+
     final List<Entry> platter = new ArrayList<>();
     final ArrayDeque<Persist> writes = new ArrayDeque<>();
 
@@ -196,6 +200,7 @@ final class NodeRun {
     private void handOver() {
         Output output = this.output;
         this.output = null;
+        notedTime = raft.durableTime();
         Persist persist = raft.takePersist();
         for (Output.Send send : output.messages()) {
             if (!scope.preVotes && send.message() instanceof Message.RequestVote vote && vote.preVote()) {
@@ -272,9 +277,14 @@ final class NodeRun {
         RaftLog log = new RaftLog();
         platter.forEach(log::append);
         raft = new Raft(
-                scope.parametersOf(id), new Recovered(hardState, commitIndex, log), Entries::noOp, new Draw(), now);
+                scope.parametersOf(id),
+                new Recovered(hardState, commitIndex, log, notedTime),
+                Entries::noOp,
+                new Draw(),
+                now);
         // The scope begins after the first election of a cluster, which needs everybody.
         scope.parametersOf(id).voters().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
+        raft.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
         value = 0;
         for (int index = 1; index <= commitIndex; index++) {

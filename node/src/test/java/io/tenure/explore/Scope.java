@@ -39,6 +39,8 @@ final class Scope {
 
     /** Whether those are conditions that do not hold: judged by the end of the log, and confirmed. */
     boolean conditions;
+    /** Whether cluster time runs, and the first write has a deadline. */
+    boolean deadlines;
     /** Lease reads step by step; turns of the raft agent and of the applier then come in steps as well. */
     int steppedReads;
     /** Neither reads nor writes without a lease. */
@@ -55,6 +57,11 @@ final class Scope {
     /** What a clock of this rate counts in one step of real time. */
     long tickNanos(int rate) {
         return Math.round(TICK_MILLIS * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
+    }
+
+    /** The most that a clock counts in one. */
+    long tickMillisMax() {
+        return tickNanos(skew ? 1 : 0) / NANOS_PER_MILLI;
     }
 
     long leaseMillis() {
@@ -93,6 +100,7 @@ final class Scope {
             case "--pre-votes" -> preVotes = value != 0;
             case "--slow-disk" -> slowDisk = value != 0;
             case "--conditions" -> conditions = value > 0;
+            case "--deadlines" -> deadlines = value != 0;
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
@@ -114,6 +122,6 @@ final class Scope {
                 + (skew ? "slow or fast by " + clockDriftMax : "right") + ", pre-votes "
                 + (preVotes ? "by message" : "all given") + ", disk " + (slowDisk ? "slow" : "at once") + ", "
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
-                + (strict ? ", strict lease" : "");
+                + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "");
     }
 }

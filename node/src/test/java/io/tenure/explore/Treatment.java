@@ -36,7 +36,8 @@ enum Treatment {
                 "LeaderLease.sentNanos")) {
             treatments.put(name, TIME_WITHIN_LEASE);
         }
-        for (String name : List.of("Lease.endNanos", "LeaseRead.readNanos")) {
+        for (String name : List.of(
+                "Lease.endNanos", "LeaseRead.readNanos", "ClusterTime.countedNanos", "ClusterTime.leaseEndNanos")) {
             treatments.put(name, TIME_AS_IT_IS);
         }
         for (String name : List.of(
