@@ -46,7 +46,7 @@ compile() { # NAME FILE...
 simulate() { # NAME ARGUMENT...
   local name=$1
   shift
-  [ -n "${TENURE_SIM_MAIN:-}" ] || set -- --lines 20 "$@"
+  [ -n "${TENURE_SIM_MAIN:-}" ] || set -- --lines 0 "$@"
   # Most runs are short: code that is compiled well would come too late.
   TENURE_SIM_JVM=-XX:TieredStopAtLevel=1 TENURE_SIM_CLASSES="$work/$name/classes" \
     node/sim.sh "$@" > "$work/$name/sim.out" 2>&1

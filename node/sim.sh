@@ -24,7 +24,7 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 
 # What Agrona and Chronicle reach into; the same list as in pom.xml.
 # Whole worlds are garbage soon: a large young generation. Leaks of buffers are looked for by the fuzzers.
-flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -Dio.netty.leakDetection.level=disabled)
+flags=(-XX:+UseParallelGC -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled)
 for package in jdk.internal.misc java.io java.lang java.lang.reflect java.nio java.util sun.nio.ch; do
   flags+=("--add-opens=java.base/$package=ALL-UNNAMED")
 done

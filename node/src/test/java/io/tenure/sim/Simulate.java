@@ -19,6 +19,8 @@ public final class Simulate {
             "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int STORY_LINES = 120;
+    /** A run that is cut short has told how far it came. */
+    private static final int PROGRESS_SEEDS = 500;
 
     private long seeds = 100;
     private long from;
@@ -119,7 +121,9 @@ public final class Simulate {
             return 0;
         }
         String option = (nodes > 0 ? " --nodes " + nodes : "") + (beyondBound ? " --beyond-bound 1" : "");
-        out.println(run(bad.seed(), story()).story());
+        if (lines > 0) {
+            out.println(run(bad.seed(), story()).story());
+        }
         out.println("seed " + bad.seed() + ": " + bad.failure());
         out.println("replay: node/sim.sh --seed " + bad.seed() + option);
         return 1;
@@ -137,6 +141,9 @@ public final class Simulate {
                 return result;
             }
             summary.add(result.report());
+            if ((seed - from + 1) % PROGRESS_SEEDS == 0) {
+                System.err.println("seed " + seed + " is done");
+            }
         }
         return null;
     }
