@@ -100,6 +100,7 @@
     <test.jdk.flags/>
     <!-- Most tests end before the second compiler has earned the processor time that it takes. -->
     <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
+    <slow.jvm>${test.jvm}</slow.jvm>
 
     <!-- Switches; the profiles `fast` and `lint-skip` turn them. -->
     <shade.skip>false</shade.skip>
@@ -479,6 +480,7 @@
               <configuration>
                 <skip>${shade.skip}</skip>
                 <groups>slow</groups>
+                <argLine>-XX:+UseParallelGC ${slow.jvm} ${test.opens} ${test.jdk.flags}</argLine>
               </configuration>
             </execution>
           </executions>

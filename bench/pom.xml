@@ -95,8 +95,6 @@
             </goals>
             <configuration>
               <skip>${shade.skip}</skip>
-              <!-- Each keeps two cores busy by itself. -->
-              <forkCount>1</forkCount>
               <includes>
                 <include>**/*IT.java</include>
               </includes>

@@ -109,6 +109,18 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- These tests mostly wait for time-outs. -->
+          <forkCount>3</forkCount>
+          <properties>
+            <!-- At the same time run only tests of classes that say so. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+            </configurationParameters>
+          </properties>
+        </configuration>
         <executions>
           <!-- Tests of the artifact need it, and the phase `package` makes it. -->
           <execution>

@@ -16,7 +16,7 @@
   <properties>
     <main.class>io.tenure.node.Main</main.class>
     <!-- The simulator needs the second compiler, and room for whole worlds to die young. -->
-    <test.jvm>-XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm>
+    <slow.jvm>-XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
   </properties>
 
   <dependencies>

@@ -15,9 +15,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What only shows in a process of its own. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class ClientProcessIT {
     /** As name services have it, who don't tell letters of one case from the others. */
     private static final String HOST = IntStream.range(0, 16)

@@ -154,7 +154,7 @@ class SdkConsumersIT {
 
     private static void build(Path projects, Path repository) throws IOException, InterruptedException {
         Path out = projects.resolve("maven.out");
-        Process maven = new ProcessBuilder(
+        ProcessBuilder maven = new ProcessBuilder(
                         System.getProperty("maven.home") + "/bin/mvn",
                         "-B",
                         "-ntp",
@@ -166,9 +166,10 @@ class SdkConsumersIT {
                                 + System.getProperty("maven-dependency-plugin.version") + ":build-classpath")
                 .directory(projects.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        int code = maven.waitFor();
+                .redirectOutput(out.toFile());
+        // It ends before the second compiler has paid off.
+        maven.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (own, ours) -> own + ' ' + ours);
+        int code = maven.start().waitFor();
         String said = Files.readString(out);
         if (code != 0 && NO_NETWORK.matcher(said).find()) {
             abort("no network: Maven can't download what the projects need");

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -131,6 +132,7 @@ final class JournalCrashTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingAcknowledgedIsLostAtAnyCall() {
         CrashDisk whole = new CrashDisk();
         live(whole, new Known());

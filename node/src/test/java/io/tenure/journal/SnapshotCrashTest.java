@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -158,6 +159,7 @@ final class SnapshotCrashTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCrashLeavesAWholeState() {
         CrashDisk whole = new CrashDisk();
         live(whole, new Known());

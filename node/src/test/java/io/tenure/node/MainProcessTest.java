@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command line as a process, in a locale that knows ASCII alone. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class MainProcessTest {
     @TempDir
     Path folder;

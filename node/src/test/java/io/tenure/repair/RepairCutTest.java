@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -53,6 +54,7 @@ final class RepairCutTest {
     }
 
     @Test
+    @Tag("slow")
     void noCrashBringsBackWhatIsCut() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         repair(whole);

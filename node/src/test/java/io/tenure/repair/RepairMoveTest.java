@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ final class RepairMoveTest {
     }
 
     @Test
+    @Tag("slow")
     void noCrashTakesTheEndOfTheLogAlong() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         assertThat(repair(whole)).isTrue();

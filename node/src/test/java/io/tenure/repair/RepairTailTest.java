@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rot just before the end of a log, whose last lines were acknowledged and have no records: a repair keeps them. */
@@ -59,6 +60,7 @@ final class RepairTailTest {
     }
 
     @Test
+    @Tag("slow")
     void linesWithoutRecordsAfterADamagedEntryAreKept() {
         int flips = 0;
         for (String file : List.of("logs.txt", "logs.idx")) {

@@ -2,16 +2,18 @@ package io.tenure.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class ScriptTest {
     @ParameterizedTest
     @EnumSource(Script.class)
     void holds(Script script) {
-        Simulation.Result result = Simulation.run(script, new Story(200, true));
-        assertThat(result.isGood())
-                .as("%s%n%s", result.story(), result.failure())
-                .isTrue();
+        // To put a story into words takes longer than to play it.
+        assertThat(Simulation.run(script, new Story(0, false)).failure())
+                .as(() -> Simulation.run(script, new Story(200, true)).story())
+                .isEmpty();
     }
 }

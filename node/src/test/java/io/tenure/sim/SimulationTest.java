@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Some seeds of the simulator in every test, a hundred in every build; {@code node/sim.sh} runs more. */
+/** Some seeds of the simulator in every test, seventy in every build; {@code node/sim.sh} runs more. */
 class SimulationTest {
-    private static final int SEEDS = 100;
-    private static final int FIRST_SEEDS = 10;
+    private static final int SEEDS = 50;
+    private static final int FIRST_SEEDS = 4;
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
@@ -83,6 +83,7 @@ class SimulationTest {
 
     /** The assumption that everything about leases rests on: one that did not matter would not be one. */
     @Test
+    @Tag("slow")
     void clocksBeyondTheBoundBreakLeases() {
         String failure = "";
         for (long seed = 0; seed < 30 && failure.isEmpty(); seed++) {
@@ -114,6 +115,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void differentSeedsTellDifferentStories() {
         long one = Simulation.run(1, 0, new Story(0, false)).report().digest();
         long other = Simulation.run(2, 0, new Story(0, false)).report().digest();

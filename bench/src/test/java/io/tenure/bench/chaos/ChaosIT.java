@@ -31,7 +31,7 @@ final class ChaosIT {
                 ClusterPlan.nodeJarOfThisBuild(),
                 folder,
                 List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
-                JvmOptions.SMALL);
+                JvmOptions.SHORT_LIVED);
         ChaosPlan plan =
                 new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false)) {

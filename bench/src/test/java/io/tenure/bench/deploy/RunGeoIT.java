@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** bench/run-geo.sh in each of its ways, with the jars of this build; short runs, whose figures mean nothing. */
 final class RunGeoIT {
-    private static final String SHORT = " --seconds 0.5 --warmup 0.2 --out out";
+    private static final String SHORT = " --seconds 0.5 --warmup 0.2 --rate 50 --out out";
     /** Eight lines in each of three regions. */
     private static final int FIGURES = 24;
 

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What shellcheck says of the scripts that deploy and measure; it finds what no test run comes through. Newer ones have more advice. */
+@Tag("slow")
 final class ShellcheckTest {
     @TempDir
     Path scratch;

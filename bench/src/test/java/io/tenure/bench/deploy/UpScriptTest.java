@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What deploy/local/up.sh decides before and after its nodes run, in a tree of its own with stand-ins for Maven and, where nodes
  * would start, for Java. Runs that start none end at a port that is taken.
  */
+@Tag("slow")
 final class UpScriptTest {
     /** Ports 100 and 200 above it are those of node 0. */
     private static final int PEER_OFFSET = 100;

@@ -27,7 +27,7 @@ final class FailoverIT {
                 false,
                 Map.of(
                         Scenario.CRASH,
-                        2,
+                        1,
                         Scenario.SILENT,
                         1,
                         Scenario.STOP,

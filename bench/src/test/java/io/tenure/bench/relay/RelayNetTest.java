@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class RelayNetTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     /** Long enough for anything that is not held. */
