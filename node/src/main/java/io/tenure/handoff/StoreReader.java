@@ -11,6 +11,9 @@ public interface StoreReader {
      */
     byte[] find(byte[] key);
 
+    /** A hint that the keys of these hashes are about to be read; overwrites the array. */
+    default void prefetchForReads(long[] keyHashes, int count) {}
+
     /** Goes up before the first change of a transaction and after its last; to be noted before {@link #find}, for {@link #isWhole}. */
     default long transactionMark() {
         return 0;

@@ -52,6 +52,7 @@ public final class ClientGateway implements Stage {
     private final Requests requests;
     private final LeaseRead leaseRead;
     private final LocalRead localRead;
+    private final ReadPrefetch readPrefetch;
     private final RequestListener listener;
     private final Answers answers;
     private final Tickets tickets;
@@ -89,6 +90,7 @@ public final class ClientGateway implements Stage {
         this.requests = new Requests(limits);
         this.leaseRead = leaseRead;
         this.localRead = new LocalRead(seams.freshness(), seams.store(), seams.clock(), seams.clockDriftMax());
+        this.readPrefetch = new ReadPrefetch(seams.store());
         this.listener = listener;
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
@@ -147,6 +149,11 @@ public final class ClientGateway implements Stage {
             client.connection.send(answers.invalid(id, wrong));
         }
         return wrong != null;
+    }
+
+    /** Is to hear of reads that are about to come in. */
+    ReadPrefetch readPrefetch() {
+        return readPrefetch;
     }
 
     /** What could be read at once has been delivered. */

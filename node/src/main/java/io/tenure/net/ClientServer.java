@@ -159,6 +159,7 @@ public final class ClientServer {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Accepted) {
                 decoder.readWrites();
+                decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(this);
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 sparseLog.warn("refused a client from {}: {}", remoteAddress(), refused.reason());

@@ -68,13 +68,13 @@ final class Bucket {
         return (long) SLOTS.getAcquire(slots, at);
     }
 
-    /** Loads the slots that a search for this hash mostly ends in; what is returned means nothing. Writer's thread. */
+    /** Loads the slots that a search for this hash mostly ends in; what is returned means nothing. Any thread. */
     int prefetch(long hash) {
         int at = home(hash);
         return (int) (slots[at] + slots[Math.min(at + SLOTS_A_CACHE_LINE, slots.length - 1)]);
     }
 
-    /** Place of the first record that may be of this hash; {@link #EMPTY} if there is none. Writer's thread. */
+    /** Place of the first record that may be of this hash; {@link #EMPTY} if there is none. For readers it may be out of date. */
     long likelyPlace(long hash) {
         int at = home(hash);
         while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {

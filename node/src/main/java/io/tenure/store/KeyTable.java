@@ -253,14 +253,27 @@ final class KeyTable {
         }
     }
 
-    private void prefetchSlots(long[] keyHashes, int count) {
-        Bucket[] all = directory;
+    /** The same for {@link #get}, on any thread; overwrites the hashes. What it finds may be out of date, and is only touched. */
+    void prefetchForReads(long[] keyHashes, int count) {
+        prefetchSlots(keyHashes, count);
+        for (int i = 0; i < count; i++) {
+            keyHashes[i] = bucketOf(keyHashes[i]).likelyPlace(keyHashes[i]);
+        }
+        Slabs all = slabs;
         int loaded = 0;
         for (int i = 0; i < count; i++) {
-            loaded += all[placeOf(all, keyHashes[i])].size();
+            loaded += all.prefetch(keyHashes[i]);
+        }
+        unusedLoads += loaded;
+    }
+
+    private void prefetchSlots(long[] keyHashes, int count) {
+        int loaded = 0;
+        for (int i = 0; i < count; i++) {
+            loaded += bucketOf(keyHashes[i]).size();
         }
         for (int i = 0; i < count; i++) {
-            loaded += all[placeOf(all, keyHashes[i])].prefetch(keyHashes[i]);
+            loaded += bucketOf(keyHashes[i]).prefetch(keyHashes[i]);
         }
         unusedLoads += loaded;
     }

@@ -27,6 +27,7 @@ final class Slabs {
     static final int HEADER_BYTES = 12;
 
     private static final int UNIT_BYTES = 4;
+    private static final int CACHE_LINE_BYTES = 64;
     private static final long DEADLINE_BIT = 1L << 63;
 
     /** What is not living of all that is held may always come to such a share of what is. */
@@ -120,6 +121,16 @@ final class Slabs {
     byte[] slabOf(byte[][] shown, long place) {
         int number = numberOf(place);
         return number < shown.length ? (byte[]) SLABS.getAcquire(shown, number) : null;
+    }
+
+    /** Loads the beginning of what may be a record, if there is a slab at all; what is returned means nothing. Any thread. */
+    int prefetch(long place) {
+        byte[] slab = slabOf(place);
+        if (slab == null) {
+            return 0;
+        }
+        int offset = Math.min(offsetOf(place), slab.length - 1);
+        return slab[offset] + slab[Math.min(offset + 2 * CACHE_LINE_BYTES - 1, slab.length - 1)];
     }
 
     /** Where a record begins in its slab. */

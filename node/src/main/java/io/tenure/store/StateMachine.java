@@ -159,6 +159,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return withRevision(values.get(KeyHash.of(key), key));
     }
 
+    @Override
+    public void prefetchForReads(long[] keyHashes, int count) {
+        values.prefetchForReads(keyHashes, count);
+    }
+
     /** As {@link #find}, but the value is left empty. */
     public byte[] findStamped(byte[] key) {
         return withRevision(values.getStamped(KeyHash.of(key), key));

@@ -19,6 +19,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     /** Null unless plain writes are read as such. */
     private SetFrame set;
 
+    /** Null unless somebody wants to know of GETs before they come out. */
+    private GetsAhead gets;
+    /** Frames at the front that were announced. */
+    private int announced;
+
     private boolean paused;
     private boolean failed;
     private ChannelHandlerContext context;
@@ -44,6 +49,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
      */
     public void readWrites() {
         set = new SetFrame();
+    }
+
+    /** From now on the listener hears of short GETs that wait, before the first of them comes out. */
+    public void announceGets(GetsAhead.Listener listener) {
+        gets = new GetsAhead(listener);
     }
 
     /** Bytes that have come and make no whole frame yet, or are held back. */
@@ -94,6 +104,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
         try {
             boolean isSet = set != null && Frames.decodeSet(in, bytesMax, set);
+            if (!isSet && gets != null) {
+                announced = Math.max(0, (announced == 0 ? gets.announce(in) : announced) - 1);
+            }
             Object message = isSet ? set : Frames.decode(in, parser, bytesMax);
             if (message != null) {
                 out.add(message);

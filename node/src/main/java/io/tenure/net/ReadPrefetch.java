@@ -1,0 +1,29 @@
+package io.tenure.net;
+
+import io.tenure.entry.KeyHash;
+import io.tenure.handoff.StoreReader;
+import io.tenure.protocol.GetsAhead;
+
+/** Has the store load what reads that have come together will look at; one by one, that wait is a third of each. Network thread. */
+final class ReadPrefetch implements GetsAhead.Listener {
+    private final StoreReader store;
+    private final long[] keyHashes = new long[GetsAhead.COUNT_MAX];
+    private int count;
+
+    ReadPrefetch(StoreReader store) {
+        this.store = store;
+    }
+
+    @Override
+    public void onKey(byte[] bytes, int start, int length) {
+        keyHashes[count++] = KeyHash.of(bytes, start, length);
+    }
+
+    @Override
+    public void onEnd() {
+        if (count > 1) {
+            store.prefetchForReads(keyHashes, count);
+        }
+        count = 0;
+    }
+}

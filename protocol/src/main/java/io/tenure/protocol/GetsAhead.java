@@ -1,0 +1,81 @@
+package io.tenure.protocol;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The keys of the short GETs that wait in a row at the front of a connection's bytes, so that their memory can be loaded together before
+ * they are served. A hint: nothing is taken or checked here, and each is read as a message afterwards. One thread.
+ */
+public final class GetsAhead {
+    /** More than a processor waits for together. */
+    public static final int COUNT_MAX = 32;
+
+    /** Its lengths have one byte each. */
+    private static final int MESSAGE_BYTES_MAX = 127;
+
+    private static final int ID = 1 << 3;
+    private static final int GET = 3 << 3 | 2;
+    private static final int KEY = 1 << 3 | 2;
+    /** Tag and length of the GET, and of its key. */
+    private static final int BEFORE_KEY_BYTES = 4;
+
+    private final byte[] message = new byte[MESSAGE_BYTES_MAX];
+
+    /** Is shown each key, then the end of them. */
+    public interface Listener {
+        /** A key, which lies in {@code bytes} during the call; at most {@link #COUNT_MAX} of them before each end. */
+        void onKey(byte[] bytes, int start, int length);
+
+        /** Those were all, and there was one at least. */
+        void onEnd();
+    }
+
+    private final Listener listener;
+
+    GetsAhead(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** Tells the listener of those that {@code frames} begin with; returns how many. */
+    int announce(ByteBuf frames) {
+        int count = 0;
+        int at = frames.readerIndex();
+        while (count < COUNT_MAX && frames.writerIndex() - at >= Frames.HEADER_BYTES) {
+            long size = frames.getUnsignedInt(at);
+            at += Frames.HEADER_BYTES;
+            if (size > Math.min(MESSAGE_BYTES_MAX, frames.writerIndex() - at)) {
+                break;
+            }
+            frames.getBytes(at, message, 0, (int) size);
+            if (!announceKey((int) size)) {
+                break;
+            }
+            at += (int) size;
+            count++;
+        }
+        if (count > 0) {
+            listener.onEnd();
+        }
+        return count;
+    }
+
+    private boolean announceKey(int size) {
+        int at = 0;
+        if (size > 0 && message[0] == ID) {
+            do {
+                at++;
+            } while (at < size && message[at] < 0);
+            at++;
+        }
+        int start = at + BEFORE_KEY_BYTES;
+        if (start > size || message[at] != GET || message[at + 2] != KEY) {
+            return false;
+        }
+        int length = message[start - 1];
+        boolean isWhole = length >= 0 && start + length <= size;
+        if (isWhole) {
+            listener.onKey(message, start, length);
+        }
+        return isWhole;
+    }
+}
