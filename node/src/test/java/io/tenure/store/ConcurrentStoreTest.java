@@ -14,4 +14,9 @@ final class ConcurrentStoreTest {
     void halfATransactionIsNeverSeen() {
         assertThat(new TransactionStress().run()).isNull();
     }
+
+    @Test
+    void readersFindKeysWhoseBucketAndSlabAreReplacedAllTheTime() {
+        assertThat(new SmallTableStress().run()).isNull();
+    }
 }

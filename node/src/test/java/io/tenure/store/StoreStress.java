@@ -1,6 +1,5 @@
 package io.tenure.store;
 
-import io.tenure.entry.KeyHash;
 import io.tenure.entry.KeyValue;
 import io.tenure.handoff.SnapshotValues;
 import java.util.ArrayList;
@@ -99,7 +98,6 @@ final class StoreStress {
         for (long index = 0; index < LAST; reads++) {
             index = store.appliedIndex();
             int key = random.nextInt(STEP * Math.max(1, roundAt(index)));
-            store.prefetchForReads(new long[] {KeyHash.of("k" + key), random.nextLong()}, 2);
             String value = store.get("k" + key);
             int found = value == null ? 0 : Integer.parseInt(value.strip());
             if (found < at(index, key) || found < seen[key]) {
