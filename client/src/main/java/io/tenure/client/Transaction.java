@@ -22,20 +22,12 @@ public final class Transaction implements Serializable {
 
     /** These steps, whatever the keys are. */
     public static Transaction of(Step... steps) {
-        return of(List.of(steps));
+        return when(List.of()).then(steps);
     }
 
     /** These steps, whatever the keys are. */
     public static Transaction of(List<Step> steps) {
-        return new Transaction(TransactionRequest.getDefaultInstance()).then(steps);
-    }
-
-    /** As {@code when(condition).then(step)}, with one message in the place of two. */
-    static Transaction of(Condition condition, Step step) {
-        return new Transaction(TransactionRequest.newBuilder()
-                .addConditions(condition.wire)
-                .addSteps(step.wire)
-                .build());
+        return when(List.of()).then(steps);
     }
 
     /** Only if all of these hold; without steps so far. */

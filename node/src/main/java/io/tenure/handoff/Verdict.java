@@ -33,8 +33,7 @@ public record Verdict(
     /** What all values in it hold of memory. */
     public long valueBytes() {
         long bytes = failedKey == null ? 0 : failedKey.heldBytes();
-        for (int i = 0; i < steps.size(); i++) {
-            Step step = steps.get(i);
+        for (Step step : steps) {
             bytes += step.decimal.length() + (step.previous == null ? 0 : step.previous.heldBytes());
         }
         return bytes;

@@ -129,7 +129,7 @@ public final class ClientRing {
     /** Puts a transaction in, a read of many keys or a scan; false if there is no room. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
-                ? request.getTransaction().getStepsCount() + Transactions.conditions(request.getTransaction())
+                ? Transactions.keys(request.getTransaction()).size()
                 : request.getGetMany().getKeysCount();
         long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
         int at = parsedBytes.get() < ring.capacity() ? ring.tryClaim(PARSED, Long.BYTES) : -1;

@@ -120,8 +120,7 @@ public final class Trial {
 
     /** To set or delete a key, by presence or revision, its value need not be copied. */
     private static boolean needsValues(TransactionRequest request) {
-        for (int i = 0; i < request.getStepsCount(); i++) {
-            KeyStep step = request.getSteps(i);
+        for (KeyStep step : request.getStepsList()) {
             boolean replaces = step.getKind() == StepKind.SET || step.getKind() == StepKind.DELETE;
             if (!replaces || step.getReturnPrevious() || comparesValue(step.getConditionsList())) {
                 return true;
@@ -131,8 +130,8 @@ public final class Trial {
     }
 
     private static boolean comparesValue(List<KeyCondition> conditions) {
-        for (int i = 0; i < conditions.size(); i++) {
-            if (conditions.get(i).hasValue()) {
+        for (KeyCondition condition : conditions) {
+            if (condition.hasValue()) {
                 return true;
             }
         }
@@ -153,8 +152,7 @@ public final class Trial {
             return failed(failedAt, request.getConditions(failedAt).getKey());
         }
         List<Verdict.Step> steps = new ArrayList<>(request.getStepsCount());
-        for (int i = 0; i < request.getStepsCount(); i++) {
-            KeyStep step = request.getSteps(i);
+        for (KeyStep step : request.getStepsList()) {
             Verdict.Step taken = take(step);
             if (taken == null) {
                 return failed(request.getConditionsCount() + steps.size(), step.getKey());

@@ -15,39 +15,28 @@ public final class Transactions {
     /** All keys that it reads or writes, some perhaps more than once. */
     public static List<ByteString> keys(TransactionRequest request) {
         List<ByteString> keys = new ArrayList<>(request.getStepsCount() + request.getConditionsCount());
-        // By index here and below: the iterators of protobuf's lists are shared by all, and so are not compiled away.
-        for (int i = 0; i < request.getStepsCount(); i++) {
-            keys.add(request.getSteps(i).getKey());
-            addKeys(request.getSteps(i).getConditionsList(), keys);
+        for (KeyStep step : request.getStepsList()) {
+            keys.add(step.getKey());
+            for (KeyCondition condition : step.getConditionsList()) {
+                keys.add(condition.getKey());
+            }
         }
-        addKeys(request.getConditionsList(), keys);
+        for (KeyCondition condition : request.getConditionsList()) {
+            keys.add(condition.getKey());
+        }
         return keys;
-    }
-
-    private static void addKeys(List<KeyCondition> conditions, List<ByteString> keys) {
-        for (int i = 0; i < conditions.size(); i++) {
-            keys.add(conditions.get(i).getKey());
-        }
-    }
-
-    /** Its conditions, those of its steps included. */
-    public static int conditions(TransactionRequest request) {
-        int conditions = request.getConditionsCount();
-        for (int i = 0; i < request.getStepsCount(); i++) {
-            conditions += request.getSteps(i).getConditionsCount();
-        }
-        return conditions;
     }
 
     /** What is wrong with its conditions and steps, in a sentence with the limit in it; null if nothing is. */
     public static String wrongWith(TransactionRequest request, int keyBytesMax, int valueBytesMax) {
+        int conditions = request.getConditionsCount();
         for (int i = 0; i < request.getStepsCount(); i++) {
             String wrong = wrongWith(request.getSteps(i), keyBytesMax, valueBytesMax);
             if (wrong != null) {
                 return request.getStepsCount() == 1 ? wrong : "step " + (i + 1) + ": " + wrong;
             }
+            conditions += request.getSteps(i).getConditionsCount();
         }
-        int conditions = conditions(request);
         if (Math.max(conditions, request.getStepsCount()) > Limits.KEYS_A_REQUEST_MAX) {
             return "a transaction of " + request.getStepsCount() + " steps and " + conditions + " conditions; at most "
                     + Limits.KEYS_A_REQUEST_MAX + " of each are allowed";
@@ -76,8 +65,7 @@ public final class Transactions {
     }
 
     private static String wrongWith(List<KeyCondition> conditions) {
-        for (int i = 0; i < conditions.size(); i++) {
-            KeyCondition condition = conditions.get(i);
+        for (KeyCondition condition : conditions) {
             String wrong = condition.getTestCase() == KeyCondition.TestCase.TEST_NOT_SET
                     ? "a condition needs a test: present, value, revision, revision_at_most or deadline_millis"
                     : Limits.tooLong("key", condition.getKey().size(), Limits.KEY_BYTES_MAX);
