@@ -2,6 +2,7 @@ package io.tenure.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineEncoder;
 import io.tenure.entry.Operation;
 import io.tenure.handoff.Answer;
@@ -36,12 +37,14 @@ import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
 import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class RaftAgentTest {
@@ -147,6 +150,41 @@ final class RaftAgentTest {
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
     }
 
+    /** Else they would wait until all others that are overdue are gone. */
+    @Test
+    void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
+        lead();
+        StateMachine store = new StateMachine();
+        store.startLoad();
+        for (int key = 1000; key < 2000; key++) {
+            store.load(KeyValue.stamp(KeyValue.of("k" + key, "v"), 1, 1));
+        }
+        store.finishLoad(1);
+        List<String> lines = new ArrayList<>();
+        Consumer<Input> step = input -> {
+            if (input instanceof Input.Propose propose) {
+                Entry line = propose.entry();
+                lines.add(new String(line.bytes(), line.offset(), "TXN DEL k1000".length(), StandardCharsets.UTF_8));
+            } else {
+                agent.raft().step(clock.get(), input);
+            }
+        };
+        ClientRequests requests = new ClientRequests(
+                agent.raft(), new SessionTable(16, 16), store, rules(), clock::get, step, answer -> {});
+        Runnable turn = () -> {
+            requests.take(clock.addAndGet(10_000_000), clients, 1);
+            agent.raft().finishTurn();
+        };
+
+        for (int turns = 0; turns < 10 && lines.size() < 2; turns++) {
+            turn.run();
+        }
+        requests.refuse(Input.NO_TICKET, Outcome.BUSY);
+        turn.run();
+
+        assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
+    }
+
     private Reply onlyReply() {
         List<Answer> answers = new ArrayList<>();
         replies.drain(answers::add, 16);
@@ -218,10 +256,12 @@ final class RaftAgentTest {
                 new TimeNote(TimeReading.ZERO, () -> {}));
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
-        TransactionRules rules =
-                new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
         return new RaftAgent(
-                raft, new SessionTable(16, 16), snapshots, placement, rules, clock::get, rings, new Silent());
+                raft, new SessionTable(16, 16), snapshots, placement, rules(), clock::get, rings, new Silent());
+    }
+
+    private static TransactionRules rules() {
+        return new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
     }
 
     /** Takes every message, and brings none anywhere. */
