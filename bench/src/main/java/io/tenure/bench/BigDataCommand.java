@@ -185,7 +185,7 @@ final class BigDataCommand implements Callable<Integer> {
         long termBefore = processes.awaitLeader(PATIENCE).term();
         long begin = System.nanoTime();
         List<String> slowest;
-        try (SlowWrites slow = new SlowWrites(folder)) {
+        try (SlowWrites slow = slowWrites(processes, folder)) {
             Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets, invoke -> slow.ended(invoke, System.nanoTime()));
             slowest = slow.report();
         }
@@ -225,7 +225,7 @@ final class BigDataCommand implements Callable<Integer> {
                 .map(target -> new VaryingSizes(target, valueBytes - spread))
                 .toList();
         try (SnapshotWatch watch = new SnapshotWatch(folders);
-                SlowWrites slow = new SlowWrites(folder)) {
+                SlowWrites slow = slowWrites(processes, folder)) {
             Load load = new Load(
                     plan(Workload.SET, OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
                         long returned = Math.min(operation.returned(), System.nanoTime());
@@ -405,12 +405,17 @@ final class BigDataCommand implements Callable<Integer> {
         long before = heldBytes(processes, leader.id());
         writeHalf(
                 "keys deleted",
+                processes,
                 folder,
                 i -> targets.get(i % CLIENTS)
                         .delete(names.name(2 * i))
                         .thenAccept(wasThere -> missing.addAndGet(wasThere ? 0 : 1)));
         long between = heldBytes(processes, leader.id());
-        writeHalf("other keys set", folder, i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
+        writeHalf(
+                "other keys set",
+                processes,
+                folder,
+                i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
         long after = heldBytes(processes, leader.id());
         long elections = processes.awaitLeader(PATIENCE).term() - leader.term();
         System.out.printf(
@@ -425,16 +430,22 @@ final class BigDataCommand implements Callable<Integer> {
         return elections == 0 && missing.get() == 0;
     }
 
-    private void writeHalf(String what, Path folder, IntFunction<CompletableFuture<?>> write)
+    private void writeHalf(String what, ProcessCluster processes, Path folder, IntFunction<CompletableFuture<?>> write)
             throws IOException, InterruptedException {
         int half = keys / 2;
         long begin = System.nanoTime();
-        try (SlowWrites slow = new SlowWrites(folder)) {
+        try (SlowWrites slow = slowWrites(processes, folder)) {
             Preload.each(half, write, invoke -> slow.ended(invoke, System.nanoTime()));
             double took = secondsSince(begin);
             System.out.printf(Locale.ROOT, "%d %s in %.1f s, %.0f/s%n", half, what, took, half / took);
             slow.report().forEach(System.out::println);
         }
+    }
+
+    private static SlowWrites slowWrites(ProcessCluster processes, Path folder)
+            throws IOException, InterruptedException {
+        return new SlowWrites(
+                folder, processes.pid(processes.awaitLeader(PATIENCE).id()));
     }
 
     private static double secondsSince(long nanos) {

@@ -3,7 +3,10 @@ package io.tenure.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SlowWritesTest {
@@ -11,7 +14,7 @@ final class SlowWritesTest {
 
     @Test
     void onlyForcesOfTheSameTimeExcuseAWrite(@TempDir Path folder) throws Exception {
-        try (SlowWrites slow = new SlowWrites(folder)) {
+        try (SlowWrites slow = new SlowWrites(folder, ProcessHandle.current().pid())) {
             long later = System.nanoTime() + 3_600_000 * MILLI;
             slow.forced(later - 900 * MILLI, later - 500 * MILLI);
             slow.forced(later - 50 * MILLI, later + 120 * MILLI);
@@ -24,5 +27,27 @@ final class SlowWritesTest {
                             line -> assertThat(line).contains("a write of 300 ms; for 120 of them"));
         }
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void soDoWaitsOfTheLeadersJournal(@TempDir Path folder) throws Exception {
+        CompletableFuture<Void> named = new CompletableFuture<>();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Runnable idle = () -> {
+            named.complete(null);
+            end.join();
+        };
+        new Thread(idle, "tenure-journal").start();
+        named.join();
+        try (SlowWrites slow = new SlowWrites(folder, ProcessHandle.current().pid())) {
+            long later = System.nanoTime() + 3_600_000 * MILLI;
+            slow.journalWaited(later - 10 * MILLI, later + 200 * MILLI);
+            slow.journalWaited(later + 290 * MILLI, later + 900 * MILLI);
+            slow.ended(later, later + 300 * MILLI);
+            assertThat(slow.report().get(1)).endsWith("for 210 the leader's journal");
+        } finally {
+            end.complete(null);
+        }
     }
 }
