@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
@@ -55,6 +56,13 @@ final class RangesCommand implements Callable<Integer> {
     /** Keys that are surely written in a millisecond, so that all are there before they expire. */
     private static final int KEYS_A_MILLI = 100;
 
+    private enum Part {
+        PAGES,
+        SCANS,
+        WATCHERS,
+        EXPIRY
+    }
+
     @Mixin
     private ClusterOptions cluster;
 
@@ -76,8 +84,14 @@ final class RangesCommand implements Callable<Integer> {
     @Option(names = "--warmup", paramLabel = "N", description = "rounds before those (${DEFAULT-VALUE})")
     private int warmupRounds = 4;
 
+    @Option(names = "--parts", paramLabel = "A,B,...", split = ",", description = "of ${COMPLETION-CANDIDATES} (all)")
+    private List<Part> parts = List.of(Part.values());
+
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
     private final Recorder setNanos = new Recorder(2);
+    /** Made once: while they are new, collections of this process take a tenth of a second, which writes would be blamed for. */
+    private Keys names;
+
     private TenureClient writer;
     private TenureClient reader;
 
@@ -105,17 +119,23 @@ final class RangesCommand implements Callable<Integer> {
             reader = reading;
             processes.startAll();
             processes.awaitLeader(PATIENCE);
-            Keys names = new Keys(plan(keys, 0));
+            names = new Keys(plan());
             String value = "v".repeat(VALUE_BYTES);
             setAll(keys, i -> Step.set(names.name(i), value));
             for (int round = -warmupRounds; round < rounds; round++) {
                 if (round == 0) {
                     figures.clear();
                 }
-                measurePages(names);
-                measureFullScans(processes.pid(processes.awaitLeader(PATIENCE).id()));
-                measureWatchers(names);
-                measureExpiry();
+                for (Part part : parts) {
+                    switch (part) {
+                        case PAGES -> measurePages();
+                        case SCANS ->
+                            measureFullScans(processes.pid(
+                                    processes.awaitLeader(PATIENCE).id()));
+                        case WATCHERS -> measureWatchers();
+                        case EXPIRY -> measureExpiry();
+                    }
+                }
             }
         }
         figures.forEach((name, all) -> System.out.printf(
@@ -136,17 +156,9 @@ final class RangesCommand implements Callable<Integer> {
         }
     }
 
-    private static LoadPlan plan(int among, int opsPerSecond) {
+    private LoadPlan plan() {
         return new LoadPlan(
-                Workload.SET,
-                OUTSTANDING,
-                opsPerSecond,
-                among,
-                KeyDistribution.UNIFORM,
-                PREFIX,
-                KEY_BYTES,
-                VALUE_BYTES,
-                false);
+                Workload.SET, OUTSTANDING, 0, keys, KeyDistribution.UNIFORM, PREFIX, KEY_BYTES, VALUE_BYTES, false);
     }
 
     private void note(String name, double figure) {
@@ -157,7 +169,7 @@ final class RangesCommand implements Callable<Integer> {
         return nanos.getIntervalHistogram().getValueAtPercentile(99) / 1e6;
     }
 
-    private void measurePages(Keys names) {
+    private void measurePages() {
         Histogram nanos = new Histogram(2);
         for (int i = 0; i < 200 * seconds; i++) {
             long begin = System.nanoTime();
@@ -169,7 +181,6 @@ final class RangesCommand implements Callable<Integer> {
 
     /** Writes at a steady pace until {@code end}; each value begins with the time of its writing. */
     private void write(String name, int among, int opsPerSecond, CompletableFuture<?> end) throws InterruptedException {
-        Keys names = new Keys(plan(among, opsPerSecond));
         String rest = " ".repeat(VALUE_BYTES - Long.toString(System.nanoTime()).length());
         long begin = System.nanoTime();
         Semaphore room = new Semaphore(OUTSTANDING);
@@ -181,11 +192,12 @@ final class RangesCommand implements Callable<Integer> {
                 Await.pause(Duration.ofNanos(Math.max(due - System.nanoTime(), 500_000)));
             }
             room.acquire();
-            var unused = writer.setAsync(names.name(names.pick()), due + rest).whenComplete((result, failure) -> {
-                setNanos.recordValue(System.nanoTime() - due);
-                done.add(failure == null ? 1 : 0);
-                room.release();
-            });
+            var unused = writer.setAsync(names.name(ThreadLocalRandom.current().nextInt(among)), due + rest)
+                    .whenComplete((result, failure) -> {
+                        setNanos.recordValue(System.nanoTime() - due);
+                        done.add(failure == null ? 1 : 0);
+                        room.release();
+                    });
         }
         room.acquire(OUTSTANDING);
         end.join();
@@ -218,7 +230,7 @@ final class RangesCommand implements Callable<Integer> {
         note("scan of all, MiB more resident", (Footprint.residentBytes(leaderPid) - resident) / (double) (1 << 20));
     }
 
-    private void measureWatchers(Keys names) throws InterruptedException {
+    private void measureWatchers() throws InterruptedException {
         write("no watchers", watchers * WATCHED_KEYS, rate, timeUp());
         WatchPosition start = reader.watch(KeyRange.all()).position();
         Recorder eventNanos = new Recorder(2);
