@@ -61,7 +61,7 @@ public final class TenureClient implements AutoCloseable {
 
     /** Writes if the condition holds; see {@link WriteResult#held}. */
     public WriteResult set(String key, String value, Condition condition) {
-        return await(transact(Transaction.when(condition).then(Step.set(key, value))));
+        return await(transact(Transaction.conditional(condition, Step.set(key, value))));
     }
 
     /** Writes a key that is deleted after that time, and never sooner; see {@link Step#expiringIn}. */
@@ -96,7 +96,7 @@ public final class TenureClient implements AutoCloseable {
 
     /** Deletes a key if the condition holds; see {@link WriteResult#held}. */
     public WriteResult delete(String key, Condition condition) {
-        return await(transact(Transaction.when(condition).then(Step.delete(key))));
+        return await(transact(Transaction.conditional(condition, Step.delete(key))));
     }
 
     /** Deletes a key of any bytes. */
@@ -277,7 +277,7 @@ public final class TenureClient implements AutoCloseable {
 
     /** Like {@link #set(String, String, Condition)}, without waiting. */
     public CompletableFuture<WriteResult> setAsync(String key, String value, Condition condition) {
-        return submit(() -> transact(Transaction.when(condition).then(Step.set(key, value))));
+        return submit(() -> transact(Transaction.conditional(condition, Step.set(key, value))));
     }
 
     /** Like {@link #setBytes(byte[], byte[])}, without waiting. */
@@ -297,7 +297,7 @@ public final class TenureClient implements AutoCloseable {
 
     /** Like {@link #delete(String, Condition)}, without waiting. */
     public CompletableFuture<WriteResult> deleteAsync(String key, Condition condition) {
-        return submit(() -> transact(Transaction.when(condition).then(Step.delete(key))));
+        return submit(() -> transact(Transaction.conditional(condition, Step.delete(key))));
     }
 
     /** Like {@link #deleteBytes(byte[])}, without waiting. */

@@ -20,6 +20,14 @@ public final class Transaction implements Serializable {
         this.wire = wire;
     }
 
+    /** As {@code when(condition).then(step)}, without the one in between. */
+    static Transaction conditional(Condition condition, Step step) {
+        return new Transaction(TransactionRequest.newBuilder()
+                .addConditions(condition.wire)
+                .addSteps(step.wire)
+                .build());
+    }
+
     /** These steps, whatever the keys are. */
     public static Transaction of(Step... steps) {
         return when(List.of()).then(steps);

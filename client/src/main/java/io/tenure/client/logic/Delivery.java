@@ -368,7 +368,7 @@ final class Delivery {
 
     /** Sends, or goes on waiting for an answer on a connection that has been silent since it was last sent there. */
     private void send(long now, Node node, Operation operation) {
-        String tooLong = Outcomes.tooLong(operation, node.keyBytesMax, node.valueBytesMax);
+        String tooLong = Outcomes.tooLongAt(node, operation);
         if (tooLong != null) {
             end(operation, Outcomes.invalid(operation, tooLong));
             return;

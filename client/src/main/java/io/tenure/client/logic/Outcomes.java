@@ -139,6 +139,13 @@ final class Outcomes {
         return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null);
     }
 
+    /** As {@link #tooLong}, of one that is within the highest limits: a transaction that is short in all need not be looked through again. */
+    static String tooLongAt(Node node, Operation operation) {
+        boolean isShort =
+                operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
+        return isShort ? null : tooLong(operation, node.keyBytesMax, node.valueBytesMax);
+    }
+
     /** What is too long, or null. A limit of 0 is not known. */
     static String tooLong(Operation operation, int keyBytesMax, int valueBytesMax) {
         if (operation.transaction != null || operation.keys != null) {
