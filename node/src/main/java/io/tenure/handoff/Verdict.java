@@ -30,6 +30,20 @@ public record Verdict(
             String decimal,
             Version previous) {}
 
+    /** One step that has set its key, without a deadline, and has nothing else to tell. */
+    private static final List<Step> ONE_SET = List.of(new Step(false, true, Version.OWN_REVISION, 0, 0, "", null));
+
+    /** Of a compare-and-set that holds. */
+    public static Verdict oneSet(long timeMillis) {
+        return new Verdict(true, true, true, false, 0, null, ONE_SET, timeMillis);
+    }
+
+    /** Whether {@link #oneSet} has made it. */
+    @SuppressWarnings("ReferenceEquality") // Nothing else has this list.
+    public boolean isOneSet() {
+        return steps == ONE_SET;
+    }
+
     /** What all values in it hold of memory. */
     public long valueBytes() {
         long bytes = failedKey == null ? 0 : failedKey.heldBytes();

@@ -153,8 +153,13 @@ final class Answers {
                         + " has not kept up with a leader of late, or has not come to the place of the watch");
     }
 
-    ClientReply judged(long requestId, Answer.Judged judged) {
-        return answer(requestId, Outcome.DONE, judged.term(), judged.leader())
+    static ClientReply judged(long requestId, int nodeId, Answer.Judged judged) {
+        return ClientReply.newBuilder()
+                .setId(requestId)
+                .setOutcome(Outcome.DONE)
+                .setNodeId(nodeId)
+                .setTerm(judged.term())
+                .setLeaderId(judged.leader())
                 .setIndex(judged.index())
                 .setTransaction(VerdictCodec.encode(judged.verdict(), judged.index()))
                 .build();

@@ -1,5 +1,7 @@
 package io.tenure.net;
 
+import io.tenure.handoff.Answer;
+import io.tenure.handoff.Verdict;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 
@@ -18,6 +20,11 @@ public interface ClientConnection {
                 .setLeaderId(leaderId)
                 .setIndex(index)
                 .build());
+    }
+
+    /** Hands over the answer to a transaction whose verdict {@link Verdict#isOneSet}. */
+    default void sendJudgedSet(long requestId, int nodeId, Answer.Judged judged) {
+        send(Answers.judged(requestId, nodeId, judged));
     }
 
     /** Whether little of what was sent is still unread. */

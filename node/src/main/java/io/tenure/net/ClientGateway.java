@@ -53,6 +53,7 @@ public final class ClientGateway implements Stage {
     private final LeaseRead leaseRead;
     private final LocalRead localRead;
     private final ReadPrefetch readPrefetch;
+    private final ReadPrefetch comparePrefetch;
     private final RequestListener listener;
     private final Answers answers;
     private final Tickets tickets;
@@ -91,6 +92,7 @@ public final class ClientGateway implements Stage {
         this.leaseRead = leaseRead;
         this.localRead = new LocalRead(seams.freshness(), seams.store(), seams.clock(), seams.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(seams.store());
+        this.comparePrefetch = new ReadPrefetch(seams.store());
         this.listener = listener;
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
@@ -158,6 +160,7 @@ public final class ClientGateway implements Stage {
 
     /** What could be read at once has been delivered. */
     public void onReadComplete(Client client) {
+        comparePrefetch.onEnd();
         if (!client.closed) {
             client.connection.flush();
         }
@@ -302,6 +305,9 @@ public final class ClientGateway implements Stage {
     private void onWrite(Client client, long id, Write write) {
         if (leads()) {
             client.writes++;
+            if (write.isCompareAndSet()) {
+                comparePrefetch.add(write.key());
+            }
             if (listener.takesNext()) {
                 String value = write.operation().hasValue() ? text(write.value()) : null;
                 listener.received(write.operation().word(), text(write.key()), value);
@@ -425,7 +431,7 @@ public final class ClientGateway implements Stage {
                 onWritten(done, writes.get(i));
             }
         } else if (answer instanceof Answer.Judged judged) {
-            send(judged.ticket(), slot -> answers.judged(tickets.requestId(slot), judged));
+            onJudged(judged);
         } else if (answer instanceof Answer.Page page) {
             send(page.ticket(), slot -> answers.page(tickets.requestId(slot), tickets.kind(slot), page));
         } else if (answer instanceof Answer.Invalid invalid) {
@@ -448,6 +454,22 @@ public final class ClientGateway implements Stage {
                 client.connection.sendWritten(requestId, answers.nodeId(), done.term(), done.leader(), write.index());
                 noteAnswered(client);
             }
+        }
+    }
+
+    private void onJudged(Answer.Judged judged) {
+        int slot = tickets.find(judged.ticket());
+        if (slot < 0) {
+            return;
+        }
+        Client client = tickets.client(slot);
+        long requestId = tickets.requestId(slot);
+        tickets.release(slot);
+        if (!judged.verdict().isOneSet()) {
+            send(client, Answers.judged(requestId, answers.nodeId(), judged));
+        } else if (!client.closed) {
+            client.connection.sendJudgedSet(requestId, answers.nodeId(), judged);
+            noteAnswered(client);
         }
     }
 

@@ -37,6 +37,7 @@ public final class ClientRing {
     private static final int READ = 0x100;
 
     private static final int WRITE = 0x200;
+    private static final int COMPARE_AND_SET = 0x300;
 
     private static final int TICKET = 0;
     private static final int LEAST_INDEX = 8;
@@ -48,6 +49,8 @@ public final class ClientRing {
     private static final int NUMBER = 24;
     private static final int KEY_LENGTH = 32;
     private static final int WRITE_HEADER = 36;
+    private static final int REVISION = WRITE_HEADER;
+    private static final int COMPARE_AND_SET_HEADER = REVISION + Long.BYTES;
 
     private static final List<Operation> OPERATIONS = List.of(Operation.values());
 
@@ -83,7 +86,7 @@ public final class ClientRing {
      * @param capacityBytesMin rounded up to a power of two
      */
     public ClientRing(int capacityBytesMin, int requestBytesMax) {
-        long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + WRITE_HEADER + 8));
+        long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + COMPARE_AND_SET_HEADER + 8));
         int capacity = BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
         ring = new ManyToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
@@ -94,7 +97,9 @@ public final class ClientRing {
     public boolean offerWrite(long ticket, Write write) {
         int keyLength = write.key().capacity();
         int valueLength = write.value().capacity();
-        int at = ring.tryClaim(WRITE + OPERATIONS.indexOf(write.operation()), WRITE_HEADER + keyLength + valueLength);
+        int type = write.isCompareAndSet() ? COMPARE_AND_SET : WRITE + OPERATIONS.indexOf(write.operation());
+        int header = write.isCompareAndSet() ? COMPARE_AND_SET_HEADER : WRITE_HEADER;
+        int at = ring.tryClaim(type, header + keyLength + valueLength);
         if (at < 0) {
             return false;
         }
@@ -104,8 +109,11 @@ public final class ClientRing {
         buffer.putLong(at + BIRTH_INDEX, write.birthIndex());
         buffer.putLong(at + NUMBER, write.number());
         buffer.putInt(at + KEY_LENGTH, keyLength);
-        buffer.putBytes(at + WRITE_HEADER, write.key(), 0, keyLength);
-        buffer.putBytes(at + WRITE_HEADER + keyLength, write.value(), 0, valueLength);
+        if (write.isCompareAndSet()) {
+            buffer.putLong(at + REVISION, write.revision());
+        }
+        buffer.putBytes(at + header, write.key(), 0, keyLength);
+        buffer.putBytes(at + header + keyLength, write.value(), 0, valueLength);
         ring.commit(at);
         return true;
     }
@@ -171,15 +179,7 @@ public final class ClientRing {
     private void deliver(Handler handler, int type, DirectBuffer buffer, int at, int length) {
         long ticket = buffer.getLong(at + TICKET);
         if (type >= WRITE) {
-            int keyLength = buffer.getInt(at + KEY_LENGTH);
-            int valueAt = at + WRITE_HEADER + keyLength;
-            taken.begin(
-                    OPERATIONS.get(type - WRITE),
-                    buffer.getLong(at + SESSION),
-                    buffer.getLong(at + BIRTH_INDEX),
-                    buffer.getLong(at + NUMBER));
-            taken.key().wrap(buffer, at + WRITE_HEADER, keyLength);
-            taken.value().wrap(buffer, valueAt, at + length - valueAt);
+            takeWrite(type, buffer, at, length);
             handler.onWrite(ticket, taken);
         } else if (type >= READ) {
             ReadMode mode = ReadMode.forNumber(type - READ);
@@ -193,6 +193,22 @@ public final class ClientRing {
         } else {
             handler.onOpenSession(ticket);
         }
+    }
+
+    private void takeWrite(int type, DirectBuffer buffer, int at, int length) {
+        boolean isCompareAndSet = type == COMPARE_AND_SET;
+        taken.begin(
+                isCompareAndSet ? Operation.SET : OPERATIONS.get(type - WRITE),
+                buffer.getLong(at + SESSION),
+                buffer.getLong(at + BIRTH_INDEX),
+                buffer.getLong(at + NUMBER));
+        if (isCompareAndSet) {
+            taken.onlyAt(buffer.getLong(at + REVISION));
+        }
+        int keyAt = at + (isCompareAndSet ? COMPARE_AND_SET_HEADER : WRITE_HEADER);
+        int valueAt = keyAt + buffer.getInt(at + KEY_LENGTH);
+        taken.key().wrap(buffer, keyAt, valueAt - keyAt);
+        taken.value().wrap(buffer, valueAt, at + length - valueAt);
     }
 
     private void deliver(Handler handler, Parsed next) {

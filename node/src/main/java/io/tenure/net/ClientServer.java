@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.tenure.handoff.Answer;
 import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.FrameEncoder;
@@ -216,6 +217,18 @@ public final class ClientServer {
         @Override
         public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
             replies.addWritten(requestId, nodeId, term, leaderId, index);
+            closeIfUnread();
+        }
+
+        @Override
+        public void sendJudgedSet(long requestId, int nodeId, Answer.Judged judged) {
+            replies.addJudgedSet(
+                    requestId,
+                    nodeId,
+                    judged.term(),
+                    judged.leader(),
+                    judged.index(),
+                    judged.verdict().timeMillis());
             closeIfUnread();
         }
 

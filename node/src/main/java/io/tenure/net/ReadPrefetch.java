@@ -3,6 +3,7 @@ package io.tenure.net;
 import io.tenure.entry.KeyHash;
 import io.tenure.handoff.StoreReader;
 import io.tenure.protocol.GetsAhead;
+import org.agrona.DirectBuffer;
 
 /** Has the store load what reads that have come together will look at; one by one, that wait is a third of each. Network thread. */
 final class ReadPrefetch implements GetsAhead.Listener {
@@ -17,6 +18,14 @@ final class ReadPrefetch implements GetsAhead.Listener {
     @Override
     public void onKey(byte[] bytes, int start, int length) {
         keyHashes[count++] = KeyHash.of(bytes, start, length);
+    }
+
+    /** Of a key that is looked up later, with others. Not for one that hears of GETs, whose number is known. */
+    void add(DirectBuffer key) {
+        keyHashes[count++] = KeyHash.of(key, 0, key.capacity());
+        if (count == keyHashes.length) {
+            onEnd();
+        }
     }
 
     @Override

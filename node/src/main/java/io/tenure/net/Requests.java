@@ -60,6 +60,7 @@ final class Requests {
     String read(SetFrame set) {
         keyRead = null;
         begin(Operation.SET, set.session(), set.birthIndex(), set.number());
+        write.onlyAt(set.revision());
         write.key().wrap(set.bytes(), 0, set.keyLength());
         write.value().wrap(set.bytes(), set.keyLength(), set.valueLength());
         return wrongWithWrite();

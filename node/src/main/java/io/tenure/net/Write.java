@@ -1,6 +1,7 @@
 package io.tenure.net;
 
 import io.tenure.entry.Operation;
+import io.tenure.protocol.SetFrame;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -14,6 +15,7 @@ public final class Write {
     private long session;
     private long birthIndex;
     private long number;
+    private long revision;
 
     /** Makes it another write, whose key and value are to follow. */
     public void begin(Operation newOperation, long newSession, long newBirthIndex, long newNumber) {
@@ -21,6 +23,21 @@ public final class Write {
         session = newSession;
         birthIndex = newBirthIndex;
         number = newNumber;
+        revision = SetFrame.ANY_REVISION;
+    }
+
+    /** Makes it a compare-and-set, unless that is {@link SetFrame#ANY_REVISION}. */
+    public void onlyAt(long newRevision) {
+        revision = newRevision;
+    }
+
+    /** Whether it stands for a transaction: the key must have {@link #revision}. */
+    public boolean isCompareAndSet() {
+        return revision != SetFrame.ANY_REVISION;
+    }
+
+    public long revision() {
+        return revision;
     }
 
     public Operation operation() {

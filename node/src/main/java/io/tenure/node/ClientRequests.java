@@ -1,5 +1,6 @@
 package io.tenure.node;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.KeyHash;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Clock;
@@ -7,6 +8,7 @@ import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
 import io.tenure.net.ClientRing;
 import io.tenure.net.Write;
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
@@ -127,6 +129,10 @@ final class ClientRequests implements ClientRing.Handler {
 
     @Override
     public void onWrite(long ticket, Write write) {
+        if (write.isCompareAndSet()) {
+            onCompareAndSet(ticket, write);
+            return;
+        }
         if (lookUp(ticket, write.session(), write.birthIndex(), write.number()) != SessionTable.Answer.NEW) {
             return;
         }
@@ -142,10 +148,33 @@ final class ClientRequests implements ClientRing.Handler {
         }
     }
 
+    private void onCompareAndSet(long ticket, Write write) {
+        SessionTable.Answer known = lookUp(ticket, write.session(), write.birthIndex(), write.number());
+        byte[] key = bytes(write.key());
+        if (known == SessionTable.Answer.NEW && transactions.setIfItHolds(ticket, key, write)) {
+            return;
+        }
+        TransactionRequest.Builder transaction = Transactions.compareAndSet(
+                UnsafeByteOperations.unsafeWrap(key),
+                write.revision(),
+                UnsafeByteOperations.unsafeWrap(bytes(write.value())));
+        judge(
+                ticket,
+                known,
+                transaction
+                        .setSession(write.session())
+                        .setNumber(write.number())
+                        .build());
+    }
+
     @Override
     public void onTransaction(long ticket, TransactionRequest transaction) {
         SessionTable.Answer known =
                 lookUp(ticket, transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber());
+        judge(ticket, known, transaction);
+    }
+
+    private void judge(long ticket, SessionTable.Answer known, TransactionRequest transaction) {
         if (known == SessionTable.Answer.NEW) {
             transactions.onNew(ticket, transaction);
         } else if (known == SessionTable.Answer.FOUND) {

@@ -8,6 +8,7 @@ import io.tenure.handoff.Answer;
 import io.tenure.handoff.Receipt;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.Verdict;
+import io.tenure.net.Write;
 import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
@@ -92,6 +93,27 @@ final class ClientTransactions {
     /** The log holds it already. */
     void onResend(long ticket, TransactionRequest request, Receipt receipt) {
         keep(ticket, Resend.verdict(request, receipt));
+    }
+
+    /**
+     * The short way of a new compare-and-set. False unless it holds, the key has no deadline, and there is plenty of room: then it is
+     * yet to be judged, by {@link #onNew}.
+     */
+    boolean setIfItHolds(long ticket, byte[] key, Write write) {
+        long keyHash = KeyHash.of(key);
+        proposals.proposeIfChanging(keyHash);
+        boolean holds = waitingBytes <= WAITING_BYTES_MAX
+                && store.switchIndex() > 0
+                && tip().catchUp()
+                && tip.lastsAt(key, write.revision());
+        if (!holds
+                || !proposals.takeRoom(
+                        store.addedBytes(key.length, write.value().capacity()))) {
+            return false;
+        }
+        keep(ticket, Verdict.oneSet(expiry.arrivalMillis()));
+        proposals.addJudged(ticket, write, keyHash);
+        return true;
     }
 
     /** The log of this leader does not hold it. */

@@ -85,6 +85,17 @@ final class Proposals {
         onAdded(ticket, write.session(), write.number());
     }
 
+    /** A SET whose condition has held. */
+    void addJudged(long ticket, Write write, long keyHash) {
+        long sessionTag = SessionTag.judged(write.session(), true);
+        encoder.append(write.operation(), write.key(), write.value(), sessionTag, write.number(), raft.currentTerm());
+        hasOtherKeys |= keyHashes.size() == KEYS_MAX;
+        if (!hasOtherKeys) {
+            keyHashes.add(keyHash);
+        }
+        onAdded(ticket, write.session(), write.number());
+    }
+
     void add(long ticket, List<Change> changes, long sessionTag, long number) {
         encoder.append(changes, sessionTag, number, raft.currentTerm());
         hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;

@@ -1,7 +1,6 @@
 package io.tenure.transaction;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
@@ -9,9 +8,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
 import io.tenure.store.Deadlines;
 import io.tenure.store.StateMachine;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.tenure.transaction.PendingKeys.Pending;
 
 /**
  * The keys as they will be once all of a leader's log is applied: the store, and over it what the lines beyond it do. Those are read only when
@@ -24,28 +21,13 @@ public final class Tip {
     /** Of values that are copied in one turn, which holds up the core; and of those that are kept here though no line has them. */
     private static final long COPIED_BYTES_MAX = 16 << 20;
 
-    /** What the newest line that touches a key leaves of it; null if it is absent. */
-    private static final class Pending {
-        private final long index;
-        private final byte[] keyValue;
-        private final int copiedBytes;
-
-        private Pending(long index, byte[] keyValue, int copiedBytes) {
-            this.copiedBytes = copiedBytes;
-            this.index = index;
-            this.keyValue = keyValue;
-        }
-    }
-
     private final RaftLog log;
     private final StateMachine store;
     private final LineParser parser = new LineParser();
 
-    /** In the order of the log. */
-    private final Map<ByteString, Pending> pending = new LinkedHashMap<>();
+    private final PendingKeys pending = new PendingKeys();
 
     private long readIndex;
-    private long keptBytes;
     private long copiedInTurnBytes;
     private long switchIndex;
 
@@ -69,7 +51,7 @@ public final class Tip {
     }
 
     private boolean isBusy() {
-        return pending.size() >= KEYS_MAX || Math.max(keptBytes, copiedInTurnBytes) > COPIED_BYTES_MAX;
+        return pending.size() >= KEYS_MAX || Math.max(pending.copiedBytes(), copiedInTurnBytes) > COPIED_BYTES_MAX;
     }
 
     /** The core has had its turn. */
@@ -85,15 +67,7 @@ public final class Tip {
     /** Leaves to the store what that has by now; returns up to which index. */
     private long forgetApplied() {
         long applied = store.appliedIndex();
-        Iterator<Pending> oldest = pending.values().iterator();
-        while (oldest.hasNext()) {
-            Pending each = oldest.next();
-            if (each.index > applied) {
-                break;
-            }
-            keptBytes -= each.copiedBytes;
-            oldest.remove();
-        }
+        pending.forgetUpTo(applied);
         return applied;
     }
 
@@ -102,59 +76,68 @@ public final class Tip {
         return switchIndex > 0;
     }
 
-    /** Index of the newest line that touches the key, deletions included; 0 if that is applied. */
-    long indexOf(ByteString key) {
-        Pending found = pending.get(key);
-        return found == null ? 0 : found.index;
+    /**
+     * A key at the tip.
+     *
+     * @param keyValue null if it is absent
+     * @param index of the newest line that touches it, deletions included; 0 if the store has that
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared, and the array never changes.
+    record Found(byte[] keyValue, long index) {}
+
+    /** Looks a key up; unless {@code withValue}, its value may be left empty. */
+    Found find(byte[] key, boolean withValue) {
+        Pending found = pending.newest(key);
+        return found == null
+                ? new Found(withValue ? store.find(key) : store.findStamped(key), 0)
+                : new Found(found.keyValue(), found.index());
     }
 
-    /** The key as a {@link KeyValue}; null if it is absent. */
-    byte[] find(ByteString key) {
-        Pending found = pending.get(key);
-        return found == null ? store.find(key.toByteArray()) : found.keyValue;
-    }
-
-    /** The same, but its value may be left empty. */
-    byte[] findStamped(ByteString key) {
-        Pending found = pending.get(key);
-        return found == null ? store.findStamped(key.toByteArray()) : found.keyValue;
+    /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
+    public boolean lastsAt(byte[] key, long revision) {
+        byte[] found = find(key, false).keyValue();
+        return found == null
+                ? revision == 0
+                : KeyValue.revision(found) == revision && KeyValue.deadlineMillis(found) == Deadlines.NONE;
     }
 
     /** Whether the key is there with a deadline that has come. */
     public boolean isOverdue(ByteString key, long nowMillis) {
-        byte[] found = findStamped(key);
+        byte[] found = find(key.toByteArray(), false).keyValue();
         return found != null
                 && KeyValue.deadlineMillis(found) != Deadlines.NONE
                 && KeyValue.deadlineMillis(found) <= nowMillis;
     }
 
     /** Of a key that is there, in bytes. */
-    int valueLength(ByteString key) {
-        Pending found = pending.get(key);
-        return found == null ? store.valueLength(key.toByteArray()) : KeyValue.valueLength(found.keyValue);
+    int valueLength(byte[] key) {
+        Pending found = pending.newest(key);
+        return found == null ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
     }
 
     private void read(long index) {
         Entry entry = log.entry(index);
+        if (Operation.SET.begins(entry) || Operation.DEL.begins(entry)) {
+            pending.addLine(index, entry);
+            return;
+        }
         parser.parse(entry.bytes(), entry.offset(), entry.length());
         if (parser.operation() == Operation.FORMAT) {
             // Nothing is judged before this is applied, and with it all before.
             switchIndex = index;
-            pending.clear();
+            pending.forgetUpTo(index);
         }
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
-            byte[] told = parser.keyValue();
-            ByteString key = UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(told));
-            byte[] after = switch (parser.change()) {
-                case SET -> KeyValue.stamp(told, index, parser.deadlineMillis());
-                // If the store is ahead of this line, so is a line that is yet to be read here.
-                case EXPIRE -> withDeadline(find(key), parser.deadlineMillis());
-                default -> null;
-            };
-            Pending older = pending.remove(key);
-            int copiedBytes = parser.change() == Operation.EXPIRE && after != null ? after.length : 0;
-            keptBytes += copiedBytes - (older == null ? 0 : older.copiedBytes);
-            pending.put(key, new Pending(index, after, copiedBytes));
+            byte[] told = KeyValue.stamp(parser.keyValue(), index, parser.deadlineMillis());
+            // If the store is ahead of this line, so is a line that is yet to be read here.
+            byte[] renewed = parser.change() == Operation.EXPIRE
+                    ? withDeadline(find(KeyValue.keyBytes(told), true).keyValue(), parser.deadlineMillis())
+                    : null;
+            if (renewed == null) {
+                pending.addChange(index, told, parser.change() == Operation.SET);
+            } else {
+                pending.addCopy(index, renewed);
+            }
         }
     }
 

@@ -103,7 +103,9 @@ public final class Trial {
             Draft draft = each.getValue();
             int keyLength = each.getKey().size();
             bytes += draft.after == null ? 0 : memory.addedBytes(keyLength, KeyValue.valueLength(draft.after));
-            bytes -= draft.wasPresent ? memory.addedBytes(keyLength, tip.valueLength(each.getKey())) : 0;
+            bytes -= draft.wasPresent
+                    ? memory.addedBytes(keyLength, tip.valueLength(each.getKey().toByteArray()))
+                    : 0;
         }
         return bytes > 0;
     }
@@ -165,7 +167,7 @@ public final class Trial {
     }
 
     private Verdict failed(int at, ByteString key) throws TooLargeException {
-        byte[] present = tip.find(key);
+        byte[] present = tip.find(key.toByteArray(), true).keyValue();
         countCopy(present);
         return new Verdict(false, false, isSettled(), false, at, version(present), List.of(), nowMillis);
     }
@@ -285,9 +287,10 @@ public final class Trial {
             return draft.after;
         }
         if (!key.equals(foundKey)) {
-            restsOnIndex = Math.max(restsOnIndex, tip.indexOf(key));
+            Tip.Found atTip = tip.find(key.toByteArray(), needsValues);
+            restsOnIndex = Math.max(restsOnIndex, atTip.index());
             foundKey = key;
-            found = needsValues ? tip.find(key) : tip.findStamped(key);
+            found = atTip.keyValue();
             countCopy(needsValues ? found : null);
         }
         return found;

@@ -1,5 +1,6 @@
 package io.tenure.sim;
 
+import io.tenure.handoff.Answer;
 import io.tenure.net.ClientConnection;
 import io.tenure.net.ClientGateway;
 import io.tenure.protocol.ProtocolVersion;
@@ -217,6 +218,19 @@ final class SimLink implements ClientConnection {
     public void sendWritten(long requestId, int node, long term, int leader, long index) {
         answer(requestId, Outcome.DONE, index);
         nodeEnd.frames().addWritten(requestId, node, term, leader, index);
+    }
+
+    @Override
+    public void sendJudgedSet(long requestId, int node, Answer.Judged judged) {
+        answer(requestId, Outcome.DONE, judged.index());
+        nodeEnd.frames()
+                .addJudgedSet(
+                        requestId,
+                        node,
+                        judged.term(),
+                        judged.leader(),
+                        judged.index(),
+                        judged.verdict().timeMillis());
     }
 
     private Asked answer(long requestId, Outcome outcome, long index) {

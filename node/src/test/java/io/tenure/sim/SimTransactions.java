@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.KeyCondition;
@@ -28,6 +29,9 @@ final class SimTransactions {
     private static final long MILLI = 1_000_000;
     private static final int ASKS_MAX = 3;
     private static final int OPEN_MAX = 3;
+
+    /** Planted bugs name seeds below it, which one more draw would make other ones. */
+    private static final long COMPARE_AND_SET_SEED_MIN = 2000;
 
     /** Of their own, as values here come again. The last two sort otherwise as UTF-16. */
     private static final List<ByteString> KEYS =
@@ -102,7 +106,7 @@ final class SimTransactions {
                 case 1 -> read();
                 case 2 -> scan();
                 case 3 -> start(new Open(drawExpiring()), null);
-                default -> start(new Open(draw()), null);
+                default -> start(new Open(drawsCompareAndSet() ? drawCompareAndSet() : draw()), null);
             }
         }
         client.act();
@@ -246,6 +250,19 @@ final class SimTransactions {
 
     private long deadline() {
         return client.now() + MILLI * (200 + random.nextInt(3000));
+    }
+
+    private boolean drawsCompareAndSet() {
+        return world.scenario().seed >= COMPARE_AND_SET_SEED_MIN && random.nextInt(3) == 0;
+    }
+
+    /** In ASCII, so that it takes its short way; mostly one that held a moment ago. */
+    private TransactionRequest drawCompareAndSet() {
+        ByteString key = KEYS.get(random.nextInt(2));
+        long revision =
+                random.nextInt(8) == 0 ? 0 : model.at(key, answers.floor()).getRevision();
+        return Transactions.compareAndSet(key, revision, VALUES.get(random.nextInt(5)))
+                .build();
     }
 
     private TransactionRequest draw() {

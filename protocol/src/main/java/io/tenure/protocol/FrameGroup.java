@@ -53,6 +53,19 @@ public final class FrameGroup {
         }
     }
 
+    /** Adds the answer to a transaction that held, and whose only step has set its key without a deadline. */
+    public void addJudgedSet(long requestId, int nodeId, long term, int leaderId, long index, long timeMillis) {
+        if (closed) {
+            return;
+        }
+        try {
+            WrittenFrame.appendJudgedSet(buffer(0), requestId, nodeId, term, leaderId, index, timeMillis);
+            added();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+    }
+
     /** Maybe half a frame is there: nothing more may leave. */
     private void fail(Throwable failure) {
         close();

@@ -1,16 +1,21 @@
 package io.tenure.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.tenure.protocol.proto.StepKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
- * A write as it comes out of its frame: what {@code ClientRequest} with a {@code SetRequest} says, read without the runtime of
- * protobuf. Only for plain ones: all others are read as messages, and judged there. A connection has one, which the next frame
- * overwrites; who wants to keep it takes a {@link #copy}.
+ * A write as it comes out of its frame, read without the runtime of protobuf: what {@code ClientRequest} says with a {@code SetRequest}, or
+ * with a transaction that sets one key if that has a certain revision. Only for plain ones: all others are read as messages, and judged
+ * there. A connection has one, which the next frame overwrites; who wants to keep it takes a {@link #copy}.
  */
 public final class SetFrame {
+    /** In the place of the revision, of a write without a condition. */
+    public static final long ANY_REVISION = -1;
+
     private static final int ID = 1 << 3;
     private static final int SET = 2 << 3 | 2;
     private static final int SESSION = 1 << 3 | 1;
@@ -18,6 +23,15 @@ public final class SetFrame {
     private static final int NUMBER = 3 << 3;
     private static final int KEY = 4 << 3 | 2;
     private static final int VALUE = 5 << 3 | 2;
+
+    private static final int TRANSACTION = 7 << 3 | 2;
+    private static final int CONDITION = 5 << 3 | 2;
+    private static final int CONDITION_KEY = 1 << 3 | 2;
+    private static final int CONDITION_REVISION = 4 << 3;
+    private static final int STEP = 6 << 3 | 2;
+    private static final int STEP_KIND = 1 << 3;
+    private static final int STEP_KEY = 2 << 3 | 2;
+    private static final int STEP_VALUE = 3 << 3 | 2;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     /** Of eight bytes, those bits that ASCII leaves at zero. */
@@ -29,6 +43,7 @@ public final class SetFrame {
     private long session;
     private long birthIndex;
     private long number;
+    private long revision;
     private byte[] bytes = new byte[BYTES_INITIAL];
     private int keyLength;
     private int valueLength;
@@ -46,7 +61,7 @@ public final class SetFrame {
             }
             at++;
         }
-        return at < end && buffer.getByte(at) == SET;
+        return at < end && (buffer.getByte(at) == SET || buffer.getByte(at) == TRANSACTION);
     }
 
     /**
@@ -57,11 +72,13 @@ public final class SetFrame {
         Cursor cursor = new Cursor(frame, length);
         id = cursor.varint(ID);
         // A length that is not there counts as 0, and as a failure.
-        if (cursor.next(SET) && cursor.length() == cursor.left()) {
+        boolean isSet = cursor.next(SET);
+        if ((isSet || cursor.next(TRANSACTION)) && cursor.length() == cursor.left()) {
             session = cursor.fixed64(SESSION);
             birthIndex = cursor.varint(BIRTH_INDEX);
             number = cursor.varint(NUMBER);
-            return readKeyAndValue(cursor);
+            revision = ANY_REVISION;
+            return isSet ? readKeyAndValue(cursor, KEY, VALUE) : readCompareAndSet(cursor);
         }
         return false;
     }
@@ -73,16 +90,34 @@ public final class SetFrame {
         copy.session = session;
         copy.birthIndex = birthIndex;
         copy.number = number;
+        copy.revision = revision;
         copy.bytes = bytes.clone();
         copy.keyLength = keyLength;
         copy.valueLength = valueLength;
         return copy;
     }
 
-    private boolean readKeyAndValue(Cursor cursor) {
-        keyLength = cursor.next(KEY) ? cursor.length() : 0;
+    private boolean readCompareAndSet(Cursor cursor) {
+        int conditionLength = cursor.next(CONDITION) ? cursor.length() : 0;
+        int leftBehindCondition = cursor.left() - conditionLength;
+        int comparedLength = cursor.next(CONDITION_KEY) ? cursor.length() : 0;
+        int comparedAt = cursor.skip(comparedLength);
+        // In zigzag, so one that is odd is below 0.
+        long zigZag = cursor.next(CONDITION_REVISION) ? cursor.varint() : 1;
+        revision = zigZag >>> 1;
+        return (zigZag & 1) == 0
+                && cursor.left() == leftBehindCondition
+                && cursor.next(STEP)
+                && cursor.length() == cursor.left()
+                && cursor.varint(STEP_KIND) == StepKind.SET_VALUE
+                && readKeyAndValue(cursor, STEP_KEY, STEP_VALUE)
+                && Arrays.equals(bytes, 0, keyLength, cursor.bytes, comparedAt, comparedAt + comparedLength);
+    }
+
+    private boolean readKeyAndValue(Cursor cursor, int keyTag, int valueTag) {
+        keyLength = cursor.next(keyTag) ? cursor.length() : 0;
         int keyAt = cursor.skip(keyLength);
-        valueLength = cursor.next(VALUE) ? cursor.length() : 0;
+        valueLength = cursor.next(valueTag) ? cursor.length() : 0;
         int valueAt = cursor.skip(valueLength);
         if (cursor.failed || cursor.left() > 0) {
             return false;
@@ -126,6 +161,11 @@ public final class SetFrame {
     /** As in {@code SetRequest}. */
     public long number() {
         return number;
+    }
+
+    /** What the key must have, 0 if it must be absent; {@link #ANY_REVISION} of a {@code SetRequest}. */
+    public long revision() {
+        return revision;
     }
 
     /** The key, then the value, from the beginning on; what comes behind them means nothing. */

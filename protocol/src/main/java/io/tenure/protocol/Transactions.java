@@ -12,6 +12,13 @@ import java.util.List;
 public final class Transactions {
     private Transactions() {}
 
+    /** Without a name: the one that a {@link SetFrame} with a revision stands for. */
+    public static TransactionRequest.Builder compareAndSet(ByteString key, long revision, ByteString value) {
+        return TransactionRequest.newBuilder()
+                .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(revision))
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value));
+    }
+
     /** All keys that it reads or writes, some perhaps more than once. */
     public static List<ByteString> keys(TransactionRequest request) {
         List<ByteString> keys = new ArrayList<>(request.getStepsCount() + request.getConditionsCount());

@@ -12,13 +12,45 @@ final class WrittenFrame {
     private static final int LEADER_ID = 6 << 3;
     private static final int INDEX = 8 << 3;
 
-    /** Six fields of a byte and a varint each. */
-    private static final int MESSAGE_BYTES_MAX = 6 * 11;
+    private static final int TRANSACTION = 15 << 3 | 2;
+
+    private static final int HELD = 1 << 3;
+    private static final int CHANGED = 2 << 3;
+    private static final int SETTLED = 3 << 3;
+    private static final int STEPS = 6 << 3 | 2;
+    private static final int TIME_MILLIS = 8 << 3;
+    private static final int STEP_CHANGED = 2 << 3;
+    private static final int STEP_REVISION = 3 << 3;
+
+    /** Fourteen fields of a byte and a varint each. */
+    private static final int MESSAGE_BYTES_MAX = 14 * 11;
 
     private WrittenFrame() {}
 
-    /** Writes the frame to the end of {@code buffer}, which grows if need be. */
+    /** Writes the frame of a plain SET to the end of {@code buffer}, which grows if need be. */
     static void append(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index) {
+        end(buffer, begin(buffer, requestId, nodeId, term, leaderId, index));
+    }
+
+    /** The same of a transaction that held, and whose only step has set its key without a deadline. */
+    static void appendJudgedSet(
+            ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index, long timeMillis) {
+        int header = begin(buffer, requestId, nodeId, term, leaderId, index);
+        int transaction = beginPart(buffer, TRANSACTION);
+        field(buffer, HELD, 1);
+        field(buffer, CHANGED, 1);
+        field(buffer, SETTLED, 1);
+        int step = beginPart(buffer, STEPS);
+        field(buffer, STEP_CHANGED, 1);
+        field(buffer, STEP_REVISION, index);
+        endPart(buffer, step);
+        field(buffer, TIME_MILLIS, timeMillis);
+        endPart(buffer, transaction);
+        end(buffer, header);
+    }
+
+    /** Returns where the header is. */
+    private static int begin(ByteBuf buffer, long requestId, int nodeId, long term, int leaderId, long index) {
         buffer.ensureWritable(Frames.HEADER_BYTES + MESSAGE_BYTES_MAX);
         int header = buffer.writerIndex();
         buffer.writerIndex(header + Frames.HEADER_BYTES);
@@ -28,7 +60,20 @@ final class WrittenFrame {
         field(buffer, TERM, zigZag(term));
         field(buffer, LEADER_ID, zigZag(leaderId));
         field(buffer, INDEX, index);
+        return header;
+    }
+
+    private static void end(ByteBuf buffer, int header) {
         buffer.setInt(header, buffer.writerIndex() - header - Frames.HEADER_BYTES);
+    }
+
+    /** Of a message within, shorter than 128 bytes; returns where its length is. */
+    private static int beginPart(ByteBuf buffer, int tag) {
+        return buffer.writeByte(tag).writeByte(0).writerIndex() - 1;
+    }
+
+    private static void endPart(ByteBuf buffer, int lengthAt) {
+        buffer.setByte(lengthAt, buffer.writerIndex() - lengthAt - 1);
     }
 
     private static long zigZag(long value) {

@@ -1,0 +1,120 @@
+package io.tenure.transaction;
+
+import io.tenure.entry.KeyHash;
+import io.tenure.entry.KeyValue;
+import io.tenure.entry.LineParser;
+import io.tenure.entry.Operation;
+import io.tenure.raft.Entry;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What lines that are not applied yet do to keys. Most are applied before anybody asks for their key, so a line that sets or deletes one
+ * is noted by the hash in its tag, and parsed only when a key of that hash is looked for. One thread.
+ */
+final class PendingKeys {
+    /** What one line leaves of one key. */
+    static final class Pending {
+        private final long index;
+        private final long keyHash;
+        /** The one before with this hash, of whichever key; null if there is none. */
+        private Pending older;
+        /** Null once it is parsed. */
+        private Entry line;
+
+        private byte[] keyValue;
+        private boolean isPresent;
+        private int copiedBytes;
+
+        private Pending(long index, long keyHash) {
+            this.index = index;
+            this.keyHash = keyHash;
+        }
+
+        long index() {
+            return index;
+        }
+
+        /** As a {@link KeyValue}; null if the key is absent. */
+        byte[] keyValue() {
+            return isPresent ? keyValue : null;
+        }
+    }
+
+    private final LineParser parser = new LineParser();
+    private final Map<Long, Pending> newestByHash = new HashMap<>();
+    private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
+    private long copiedBytes;
+
+    /** Changes that are noted. */
+    int size() {
+        return inLogOrder.size();
+    }
+
+    /** Of values that are kept here though no line has them. */
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    /** Notes a line that is one SET or one DEL. */
+    void addLine(long index, Entry line) {
+        add(index, line.keyHash()).line = line;
+    }
+
+    /** Notes a key with its value, or without as it is absent. */
+    void addChange(long index, byte[] keyValue, boolean isPresent) {
+        Pending added = add(index, KeyValue.keyHash(keyValue));
+        added.keyValue = keyValue;
+        added.isPresent = isPresent;
+    }
+
+    /** Notes a key whose value is a copy. It takes the place of the key's change before, so a key that is renewed often has one copy. */
+    void addCopy(long index, byte[] keyValue) {
+        byte[] key = KeyValue.keyBytes(keyValue);
+        Pending replaced = newest(key);
+        if (replaced != null) {
+            copiedBytes -= replaced.copiedBytes;
+            replaced.copiedBytes = 0;
+            replaced.keyValue = KeyValue.copyOf(key, 0, key.length, 0);
+        }
+        addChange(index, keyValue, true);
+        inLogOrder.getLast().copiedBytes = keyValue.length;
+        copiedBytes += keyValue.length;
+    }
+
+    private Pending add(long index, long keyHash) {
+        Pending added = new Pending(index, keyHash);
+        added.older = newestByHash.put(keyHash, added);
+        inLogOrder.add(added);
+        return added;
+    }
+
+    /** The newest change of the key; null if there is none. */
+    Pending newest(byte[] key) {
+        for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older) {
+            if (each.line != null) {
+                parser.parse(each.line.bytes(), each.line.offset(), each.line.length());
+                each.keyValue = KeyValue.stamp(parser.keyValue(), each.index, parser.deadlineMillis());
+                each.isPresent = parser.change() == Operation.SET;
+                each.line = null;
+            }
+            if (KeyValue.hasKey(each.keyValue, key, 0, key.length)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Forgets what lines up to this one do. */
+    void forgetUpTo(long index) {
+        while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
+            Pending oldest = inLogOrder.remove();
+            copiedBytes -= oldest.copiedBytes;
+            // A newer one may still lead here. What it finds is true, and not counted any more.
+            oldest.copiedBytes = 0;
+            oldest.older = null;
+            newestByHash.remove(oldest.keyHash, oldest);
+        }
+    }
+}
