@@ -25,6 +25,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -158,7 +159,12 @@ public final class EchoServer implements AutoCloseable {
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
-            if (request instanceof SetFrame set) {
+            if (request instanceof SetFrame set && set.revision() != SetFrame.ANY_REVISION) {
+                answers.add(answer(ClientRequest.newBuilder()
+                        .setId(set.id())
+                        .setTransaction(TransactionRequest.getDefaultInstance())
+                        .build()));
+            } else if (request instanceof SetFrame set) {
                 value = ByteString.copyFrom(set.bytes(), set.keyLength(), set.valueLength());
                 answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, ++index);
             } else {
