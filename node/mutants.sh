@@ -64,7 +64,8 @@ check_copy() {
     cat "$work/unchanged/javac.out"
     exit 1
   fi
-  if ! simulate unchanged --seeds $clean_seeds || ! simulate unchanged --script figure-8; then
+  if ! simulate unchanged --seeds $clean_seeds || ! simulate unchanged --seeds 20 --from 2000 \
+    || ! simulate unchanged --script figure-8; then
     echo "unchanged copy: not clean, so nothing can be said about bugs"
     tail -n 5 "$work/unchanged/sim.out"
     exit 1

@@ -37,6 +37,8 @@ public final class ClientRing {
     private static final int READ = 0x100;
 
     private static final int WRITE = 0x200;
+
+    /** A write, too, as all from {@link #WRITE} on; it has a revision behind the header of the others. */
     private static final int COMPARE_AND_SET = 0x300;
 
     private static final int TICKET = 0;

@@ -20,7 +20,7 @@ final class ReadPrefetch implements GetsAhead.Listener {
         keyHashes[count++] = KeyHash.of(bytes, start, length);
     }
 
-    /** Of a key that is looked up later, with others. Not for one that hears of GETs, whose number is known. */
+    /** Of a key that is looked up later, with others. One instance takes these or {@link #onKey}, never both. */
     void add(DirectBuffer key) {
         keyHashes[count++] = KeyHash.of(key, 0, key.capacity());
         if (count == keyHashes.length) {

@@ -96,8 +96,8 @@ final class ClientTransactions {
     }
 
     /**
-     * The short way of a new compare-and-set. False unless it holds, the key has no deadline, and there is plenty of room: then it is
-     * yet to be judged, by {@link #onNew}.
+     * The short way of a new compare-and-set: true if it holds, its key has no deadline, and there is plenty of room. Else it is yet to be
+     * judged, by {@link #onNew}.
      */
     boolean setIfItHolds(long ticket, byte[] key, Write write) {
         long keyHash = KeyHash.of(key);
@@ -105,7 +105,7 @@ final class ClientTransactions {
         boolean holds = waitingBytes <= WAITING_BYTES_MAX
                 && store.switchIndex() > 0
                 && tip().catchUp()
-                && tip.lastsAt(key, write.revision());
+                && tip.hasRevisionWithoutDeadline(key, write.revision());
         if (!holds
                 || !proposals.takeRoom(
                         store.addedBytes(key.length, write.value().capacity()))) {

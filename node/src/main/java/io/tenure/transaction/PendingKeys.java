@@ -59,35 +59,41 @@ final class PendingKeys {
 
     /** Notes a line that is one SET or one DEL. */
     void addLine(long index, Entry line) {
-        add(index, line.keyHash()).line = line;
+        Pending added = new Pending(index, line.keyHash());
+        added.line = line;
+        add(added);
     }
 
     /** Notes a key with its value, or without as it is absent. */
     void addChange(long index, byte[] keyValue, boolean isPresent) {
-        Pending added = add(index, KeyValue.keyHash(keyValue));
+        Pending added = new Pending(index, KeyValue.keyHash(keyValue));
         added.keyValue = keyValue;
         added.isPresent = isPresent;
+        add(added);
     }
 
-    /** Notes a key whose value is a copy. It takes the place of the key's change before, so a key that is renewed often has one copy. */
+    /** Notes a key whose value is a copy, which is kept until the key changes again. */
     void addCopy(long index, byte[] keyValue) {
-        byte[] key = KeyValue.keyBytes(keyValue);
-        Pending replaced = newest(key);
-        if (replaced != null) {
-            copiedBytes -= replaced.copiedBytes;
-            replaced.copiedBytes = 0;
-            replaced.keyValue = KeyValue.copyOf(key, 0, key.length, 0);
-        }
         addChange(index, keyValue, true);
         inLogOrder.getLast().copiedBytes = keyValue.length;
         copiedBytes += keyValue.length;
     }
 
-    private Pending add(long index, long keyHash) {
-        Pending added = new Pending(index, keyHash);
-        added.older = newestByHash.put(keyHash, added);
+    private void add(Pending added) {
+        added.older = newestByHash.put(added.keyHash, added);
         inLogOrder.add(added);
-        return added;
+        if (added.older != null && added.older.copiedBytes > 0) {
+            letGoIfReplaced(added.older);
+        }
+    }
+
+    private void letGoIfReplaced(Pending copy) {
+        byte[] key = KeyValue.keyBytes(copy.keyValue);
+        if (newest(key) != copy) {
+            copiedBytes -= copy.copiedBytes;
+            copy.copiedBytes = 0;
+            copy.keyValue = KeyValue.copyOf(key, 0, key.length, 0);
+        }
     }
 
     /** The newest change of the key; null if there is none. */

@@ -16,7 +16,7 @@ import io.tenure.transaction.PendingKeys.Pending;
  * leadership, in which the log is never cut. Confined to the raft agent's thread.
  */
 public final class Tip {
-    private static final int KEYS_MAX = 1_000_000;
+    private static final int CHANGES_MAX = 1_000_000;
 
     /** Of values that are copied in one turn, which holds up the core; and of those that are kept here though no line has them. */
     private static final long COPIED_BYTES_MAX = 16 << 20;
@@ -44,14 +44,19 @@ public final class Tip {
             return false;
         }
         switchIndex = Math.max(switchIndex, store.switchIndex());
-        for (readIndex = Math.max(readIndex, applied); readIndex < log.lastIndex() && !isBusy(); readIndex++) {
+        for (readIndex = Math.max(readIndex, applied); readIndex < log.lastIndex() && readsOn(); readIndex++) {
             read(readIndex + 1);
         }
         return readIndex == log.lastIndex() && !isBusy();
     }
 
+    /** Not beyond the switch of formats until the store has that: only the store knows the keys from before, which an EXPIRE copies. */
+    private boolean readsOn() {
+        return !isBusy() && (switchIndex == 0 || store.switchIndex() > 0);
+    }
+
     private boolean isBusy() {
-        return pending.size() >= KEYS_MAX || Math.max(pending.copiedBytes(), copiedInTurnBytes) > COPIED_BYTES_MAX;
+        return pending.size() >= CHANGES_MAX || Math.max(pending.copiedBytes(), copiedInTurnBytes) > COPIED_BYTES_MAX;
     }
 
     /** The core has had its turn. */
@@ -94,7 +99,7 @@ public final class Tip {
     }
 
     /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
-    public boolean lastsAt(byte[] key, long revision) {
+    public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
         byte[] found = find(key, false).keyValue();
         return found == null
                 ? revision == 0

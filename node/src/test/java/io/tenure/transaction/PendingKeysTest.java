@@ -65,6 +65,17 @@ final class PendingKeysTest {
         assertThat(pending.copiedBytes()).isZero();
     }
 
+    @Test
+    void aCopyGoesWithTheNextChangeOfItsKeyAndOfNoOther() {
+        pending.addCopy(1, KeyValue.of("a", "1"));
+        line(2, "a", "SET a 2 0");
+        assertThat(pending.copiedBytes()).isZero();
+
+        pending.addCopy(3, KeyValue.of("a", "2"));
+        line(4, "a", "SET other 4 0");
+        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("2");
+    }
+
     private void line(long index, String hashedKey, String text) {
         byte[] bytes = (text + "\n").getBytes(UTF_8);
         pending.addLine(index, TaggedLines.one(0, KeyHash.of(hashedKey), 1, index, bytes, 0, bytes.length));

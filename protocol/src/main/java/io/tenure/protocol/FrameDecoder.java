@@ -44,7 +44,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * From now on plain writes come out as {@link SetFrame}, always the same one; the messages expected are
+     * From now on SETs and compare-and-sets in ASCII come out as {@link SetFrame}, always the same one, whose revision tells which; the messages expected are
      * {@code ClientRequest}s.
      */
     public void readWrites() {

@@ -65,14 +65,14 @@ public final class SetFrame {
     }
 
     /**
-     * Reads a frame if it is a plain write: every field at most once, in order, nothing else, and key and value in ASCII. If it is
+     * Reads a frame if it is a SET or compare-and-set, and plain: every field at most once, in order, nothing else, and key and value in ASCII. If it is
      * anything else, what this holds means nothing.
      */
     boolean read(byte[] frame, int length) {
         Cursor cursor = new Cursor(frame, length);
         id = cursor.varint(ID);
-        // A length that is not there counts as 0, and as a failure.
         boolean isSet = cursor.next(SET);
+        // A length that is not there counts as 0, and as a failure.
         if ((isSet || cursor.next(TRANSACTION)) && cursor.length() == cursor.left()) {
             session = cursor.fixed64(SESSION);
             birthIndex = cursor.varint(BIRTH_INDEX);
