@@ -621,7 +621,8 @@ public final class Kv implements Callable<Integer> {
                     return Duration.ofMillis(Long.parseLong(digits) * MILLIS[i]);
                 }
             }
-            throw new CommandLine.TypeConversionException("'" + text + "' is no time; write 500ms, 5s or 1m");
+            throw new CommandLine.TypeConversionException("'" + text
+                    + "' is no time; write a whole number of up to 8 digits and one of ms, s, m, h, d: 500ms, 5s");
         }
     }
 

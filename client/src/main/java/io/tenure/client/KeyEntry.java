@@ -1,5 +1,8 @@
 package io.tenure.client;
 
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.KeyState;
 import java.util.Objects;
 
@@ -41,12 +44,17 @@ public final class KeyEntry {
     }
 
     /**
-     * The value as text; empty for a deletion.
+     * The value as text; empty for a deletion, and in a scan of keys only.
      *
      * @throws IllegalStateException if it is no UTF-8
      */
     public String value() {
-        return Utf8.decode("the value", wire.getVersion().getValue());
+        ByteString value = wire.getVersion().getValue();
+        if (isValueText()) {
+            return value.toStringUtf8();
+        }
+        String key = OneLine.of(wire.getKey().toStringUtf8(), Limits.REASON_CHARS_MAX);
+        return Utf8.decode("the value of key \"" + key + '"', value);
     }
 
     /** A copy of the value; empty for a deletion. */

@@ -262,7 +262,7 @@ class KvTest {
                 "get a --since 5|kv: --since is an index of the log, and goes with --read session",
                 "get a -o xml|kv: Invalid value for option '--output': expected one of [TEXT, JSON]"
                         + " (case-insensitive) but was 'xml'",
-                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is no time; write 500ms, 5s or 1m",
+                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is no time; write a whole number of up to 8 digits and one of ms, s, m, h, d: 500ms, 5s",
                 "get a --timeout 0s|kv: timeout is 0 ms; it must be 1 ms to 1 day",
                 "get a --cluster nowhere|kv: \"nowhere\" has no port; write host:port",
                 "get a --cluster h:1,|kv: \"\" has no port; write host:port",

@@ -2,6 +2,7 @@ package io.tenure.client.recipes;
 
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
+import io.tenure.client.WriteResult;
 
 /** A number of 64 bits that many processes add to. Each addition counts once, through failovers and pauses, and is told its own sum. */
 public final class Counter {
@@ -21,11 +22,17 @@ public final class Counter {
      * @throws OutcomeUnknownException if it is still unknown; {@link TenureClient#ask} settles it later
      */
     public long add(long amount) {
+        WriteResult result;
         try {
-            return client.add(key, amount).sum();
+            result = client.add(key, amount);
         } catch (OutcomeUnknownException e) {
-            return client.ask(e.requestId().orElseThrow(() -> e)).sum();
+            result = client.ask(e.requestId().orElseThrow(() -> e));
         }
+        if (!result.held()) {
+            throw new IllegalStateException(
+                    "counter '" + key + "' holds no whole number, or its sum with " + amount + " is beyond 64 bits");
+        }
+        return result.sum();
     }
 
     /**
@@ -34,6 +41,13 @@ public final class Counter {
      * @throws NumberFormatException if the key holds no number
      */
     public long get() {
-        return client.get(key).map(Long::parseLong).orElse(0L);
+        String value = client.get(key).orElse("0");
+        try {
+            return Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            NumberFormatException named = new NumberFormatException("counter '" + key + "' holds no whole number");
+            named.initCause(e);
+            throw named;
+        }
     }
 }
