@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
+import io.tenure.handoff.Span;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.WatchReply;
@@ -11,6 +12,7 @@ import io.tenure.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 
 /** What a stretch of committed entries does to keys, parsed once for all watchers. */
 final class ChangeWindow {
@@ -50,6 +52,7 @@ final class ChangeWindow {
 
     private final LineParser parser = new LineParser();
     private final List<KeyChange> changes = new ArrayList<>();
+    private final PrefixHashes prefixes = new PrefixHashes(at -> changes.get(at).key);
     private long baseIndex;
     private long lastIndex;
     private long bytes;
@@ -66,6 +69,7 @@ final class ChangeWindow {
     /** Is empty, and goes on after {@code index}. */
     void reset(long index) {
         changes.clear();
+        prefixes.clear();
         bytes = 0;
         baseIndex = index;
         lastIndex = index;
@@ -99,6 +103,7 @@ final class ChangeWindow {
             baseIndex = oldest.index;
         }
         changes.subList(0, count).clear();
+        prefixes.clear();
     }
 
     /** The next changes for a poll that has come to {@link #baseIndex} at least, which it passes. */
@@ -106,7 +111,10 @@ final class ChangeWindow {
         List<KeyChange> found = new ArrayList<>();
         long upTo = Math.min(lastIndex, poll.untilIndex);
         long foundBytes = 0;
-        for (int at = firstAfter(poll.searchedIndex); at < changes.size() && changes.get(at).index <= upTo; at++) {
+        IntUnaryOperator nextNear = nextNear(poll.span);
+        for (int at = nextNear.applyAsInt(firstAfter(poll.searchedIndex));
+                at < changes.size() && changes.get(at).index <= upTo;
+                at = nextNear.applyAsInt(at + 1)) {
             KeyChange change = changes.get(at);
             if (poll.span.contains(change.key)) {
                 found.add(change);
@@ -124,6 +132,12 @@ final class ChangeWindow {
             }
         }
         return reply.build();
+    }
+
+    /** From a place to the next one, itself included, whose key may be in the span. */
+    private IntUnaryOperator nextNear(Span span) {
+        int length = span.prefixLength();
+        return from -> prefixes.next(span.start(), length, from, changes.size());
     }
 
     /** Changes that it has after that index. */
