@@ -59,7 +59,8 @@ final class StoreFilling {
     void write(long bytes, Runnable step) {
         steps.add(bytes, () -> {
             step.run();
-            if (store.isOverfull()) {
+            // Writes clean by their number, so a few large ones leave more behind than they clean.
+            if (!store.cleanUntilItFits()) {
                 throw overfull.get();
             }
         });

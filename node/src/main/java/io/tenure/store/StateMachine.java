@@ -103,6 +103,16 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return countHeldBytes() > bounds.heldBytesMax();
     }
 
+    /** Cleans for as long as it {@link #isOverfull}; false if that does not help. By whoever sets values. */
+    public boolean cleanUntilItFits() {
+        while (isOverfull()) {
+            if (!values.cleanSome()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private long countHeldBytes() {
         return values.heldBytes() + keys.heldBytes() + deadlines.heldBytes();
     }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.entry.KeyValue;
+import io.tenure.entry.LineEncoder;
+import io.tenure.raft.Entry;
+import io.tenure.store.Applier;
 import io.tenure.store.MemoryBounds;
 import io.tenure.store.StateMachine;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -36,6 +40,24 @@ final class StoreFillingTest {
         assertThat(store.appliedIndex()).isEqualTo(7);
         assertThat(IntStream.range(0, 30_000))
                 .allMatch(key -> store.get("k" + key).equals("v".repeat(100) + key));
+    }
+
+    /** Each slab keeps one small key, and new ones come faster than writes clean old ones. */
+    @Test
+    void aLogOfLargeValuesThatReplaceEachOtherFitsIfWhatIsLeftDoes() {
+        StateMachine store = new StateMachine(new MemoryBounds(40_000, 80_000, 0));
+        Applier applier = new Applier(store, () -> 0, null, null, null, null);
+        StoreFilling filling = new StoreFilling(store, background, () -> new IllegalStateException("overfull"));
+        store.beginCatchingUp();
+        for (int index = 1; index <= 1000; index++) {
+            long at = index;
+            Entry entry = index % 5 == 0
+                    ? LineEncoder.set("k" + index, "v", 1, index, 0)
+                    : LineEncoder.set("large", "v".repeat(900), 1, index, 0);
+            filling.write(entry.length(), () -> applier.apply(at, List.of(entry)));
+        }
+        filling.finish();
+        assertThat(store.size()).isEqualTo(201);
     }
 
     @Test
