@@ -148,21 +148,13 @@ public final class AssignmentScenarios implements AutoCloseable {
         List<String> office = new ArrayList<>(List.of(
                 "Node " + next.id() + " election timer timed out, Starting election.",
                 "Node " + next.id() + " became the leader for term " + next.term(),
-                "New Leader waiting for Old Leader Lease to timeout."));
+                "New Leader waiting for Old Leader Lease to timeout.",
+                "Node " + next.id() + " (leader) committed the entry NO-OP to the state machine."));
         // An election can by chance take longer than what was left of the lease.
         if (elected.compareTo(timing.lease().minus(timing.heartbeat())) > 0) {
             office.remove(2);
         }
-        // And on a busy machine its winner can lose the next one while it waits: then another one commits.
-        Leader serving = cluster.awaitLeader(patience);
-        String committed = "Node " + serving.id() + " (leader) committed the entry NO-OP to the state machine.";
-        if (serving.id() == next.id()) {
-            office.add(committed);
-        }
         List<String> evidence = new ArrayList<>(dumps[next.id()].await(patience, office.toArray(String[]::new)));
-        if (serving.id() != next.id()) {
-            evidence.addAll(dumps[serving.id()].await(patience, committed));
-        }
         evidence.add("a new leader " + elected.toMillis() + " ms after the kill");
         cluster.start(old.id());
         cluster.awaitEqual(patience);
