@@ -263,8 +263,9 @@ final class LeaderInvariants {
         void onTurn(SimNode node, long firstChanged) {
             long now = node.clock.nanoTime();
             long durable = node.raft.durableIndex();
-            // A full disk owes nothing: it takes what waits once there is room.
-            boolean full = node.disk.usableBytes() < Scenario.DISK_RESERVE_BYTES;
+            // A full disk owes nothing: it takes what waits once there is room. The journal looks between the core's
+            // turns.
+            boolean full = node.disk.takeLeastUsableBytes() < Scenario.DISK_RESERVE_BYTES;
             if (full) {
                 countsAsFullUntil[node.id] = now + TOLD_WITHIN_NANOS;
             }

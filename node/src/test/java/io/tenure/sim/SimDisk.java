@@ -34,6 +34,7 @@ final class SimDisk {
     private int forcesUntilFailure = Integer.MAX_VALUE;
     private long bytesLost;
     private long capacityBytes = Long.MAX_VALUE;
+    private long leastToldBytes = Long.MAX_VALUE;
 
     SimDisk(Timeline timeline, RandomGenerator random, DiskPace pace) {
         this.timeline = timeline;
@@ -93,6 +94,13 @@ final class SimDisk {
     /** What a process may still write. */
     long usableBytes() {
         return capacityBytes == Long.MAX_VALUE ? capacityBytes : Math.max(0, capacityBytes - root.bytes());
+    }
+
+    /** The least room that the disk has now, or that a process was told of since this was last asked. */
+    long takeLeastUsableBytes() {
+        long least = Math.min(leastToldBytes, usableBytes());
+        leastToldBytes = Long.MAX_VALUE;
+        return least;
     }
 
     /** Nothing of what was ordered will happen any more. */
@@ -306,7 +314,9 @@ final class SimDisk {
         @Override
         public long usableBytes(String folder) throws IOException {
             checkAlive();
-            return SimDisk.this.usableBytes();
+            long bytes = SimDisk.this.usableBytes();
+            leastToldBytes = Math.min(leastToldBytes, bytes);
+            return bytes;
         }
 
         @Override

@@ -22,7 +22,7 @@ class SimulationTest {
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
     private static final long[] REGRESSIONS = {
         98, 400, 401, 435, 1801, 1959, 2901, 11898, 70313, 202827, 304311, 304934, 401423, 407886, 424369, 443539,
-        10008498, 20015524, 60002257, 11851, 19567
+        10008498, 20015524, 60002257, 11851, 19567, 19679
     };
 
     private static final ResourceLeakDetector.Level LEAK_DETECTION = ResourceLeakDetector.getLevel();
