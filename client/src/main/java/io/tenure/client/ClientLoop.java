@@ -10,6 +10,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.client.logic.Action;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.ClientLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ClientReply;
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the request logic on one event loop: brings calls and answers in, carries actions out, flushes once a turn. */
-final class ClientLoop implements Link.Listener {
+final class ClientLoop implements ClientLink.Listener {
     private static final long CLOSE_SECONDS_MAX = 5;
     private static final String CLOSED = "the client was closed";
 
@@ -65,7 +66,7 @@ final class ClientLoop implements Link.Listener {
     // Event loop only.
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
-    private final Map<Integer, Link> links = new HashMap<>();
+    private final Map<Integer, ClientLink> links = new HashMap<>();
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
@@ -190,7 +191,7 @@ final class ClientLoop implements Link.Listener {
             List.copyOf(calls.values()).forEach(call -> call.fail("the client failed: " + e, e));
             calls.clear();
             refuseInbox();
-            links.values().forEach(Link::close);
+            links.values().forEach(ClientLink::close);
             links.clear();
         }
     }
@@ -212,7 +213,7 @@ final class ClientLoop implements Link.Listener {
         for (var actions = logic.takeActions(); !actions.isEmpty(); actions = logic.takeActions()) {
             actions.forEach(this::carryOut);
         }
-        links.values().forEach(Link::flush);
+        links.values().forEach(ClientLink::flush);
         long at = logic.wakeAt();
         if (at < wakeAtNanos) {
             if (wake != null) {
@@ -232,7 +233,7 @@ final class ClientLoop implements Link.Listener {
 
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
-            Link link = links.get(send.connection());
+            ClientLink link = links.get(send.connection());
             if (link != null) {
                 link.send(send.request());
             }
@@ -244,18 +245,18 @@ final class ClientLoop implements Link.Listener {
                 call.finish(complete.result());
             }
         } else if (action instanceof Action.Connect connect) {
-            Link link = new Link(connect.connection(), this);
+            ClientLink link = new ClientLink(connect.connection(), this);
             links.put(connect.connection(), link);
             open(link, HostPort.parse(connect.address()));
         } else if (action instanceof Action.Close close) {
-            Link link = links.remove(close.connection());
+            ClientLink link = links.remove(close.connection());
             if (link != null) {
                 link.close();
             }
         }
     }
 
-    private void open(Link link, HostPort address) {
+    private void open(ClientLink link, HostPort address) {
         if (NetUtil.createByteArrayFromIpAddressString(address.host()) != null) {
             link.open(bootstrap, List.of(address.resolve()));
             return;
@@ -278,7 +279,7 @@ final class ClientLoop implements Link.Listener {
         }
     }
 
-    private void opened(Link link, List<InetSocketAddress> resolved) {
+    private void opened(ClientLink link, List<InetSocketAddress> resolved) {
         if (resolved.isEmpty()) {
             link.failed("unknown host");
         } else {

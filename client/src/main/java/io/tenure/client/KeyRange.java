@@ -1,8 +1,8 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
-import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 
 /**
@@ -62,20 +62,12 @@ public final class KeyRange {
     }
 
     private static KeyRange ofKey(ByteString key) {
-        return of(key, WatchLogic.behind(key));
+        return of(key, Spans.behind(key));
     }
 
     private static KeyRange ofPrefix(ByteString prefix) {
-        int length = prefix.size();
-        while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) {
-            length--;
-        }
-        if (length == 0) {
-            return of(prefix, null);
-        }
-        byte[] end = prefix.substring(0, length).toByteArray();
-        end[length - 1]++;
-        return of(prefix, ByteString.copyFrom(end));
+        KeySpan span = Spans.ofPrefix(prefix);
+        return of(prefix, span.hasEnd() ? span.getEnd() : null);
     }
 
     private static KeyRange of(ByteString start, ByteString end) {

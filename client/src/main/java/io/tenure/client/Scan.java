@@ -1,8 +1,8 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
-import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.ScanRequest;
@@ -64,7 +64,7 @@ public final class Scan {
         return new Scan(
                 wire.toBuilder()
                         .setLeastIndex(index)
-                        .setSpan(wire.getReverse() ? span.setEnd(key) : span.setStart(WatchLogic.behind(key))),
+                        .setSpan(wire.getReverse() ? span.setEnd(key) : span.setStart(Spans.behind(key))),
                 readOptions);
     }
 

@@ -1,15 +1,12 @@
 package io.tenure.client;
 
+import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.WatchLogic;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A place from which a {@link Watch} can go on, at any node of the same cluster and in any process. Keep it as its text. Immutable. */
 public final class WatchPosition {
     /** Before anything is known: a watch from here lists all its keys first. */
     public static final WatchPosition START = new WatchPosition(WatchLogic.UNLISTED);
-
-    private static final Pattern TOKEN = Pattern.compile("w1-([0-9a-z]{1,12})-e");
 
     final long index;
 
@@ -23,12 +20,7 @@ public final class WatchPosition {
      * @throws IllegalArgumentException if it is something else, or cut short
      */
     public static WatchPosition parse(String token) {
-        Matcher found = TOKEN.matcher(token.strip());
-        if (!found.matches()) {
-            throw new IllegalArgumentException(
-                    "'" + token + "' is no position; give one as a watch or a scan has told it");
-        }
-        return new WatchPosition(Long.parseLong(found.group(1), Character.MAX_RADIX) - 1);
+        return new WatchPosition(PositionToken.parse(token));
     }
 
     /** Whether a watch that stands here has told all up to {@code other}. */
@@ -49,6 +41,6 @@ public final class WatchPosition {
     /** A token whose form may change; later releases read it. */
     @Override
     public String toString() {
-        return "w1-" + Long.toString(index + 1, Character.MAX_RADIX) + "-e";
+        return PositionToken.of(index);
     }
 }

@@ -3,6 +3,7 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -86,6 +87,7 @@ final class Operation {
     int lastNode = -1;
     long lastTerm = -1;
     String lastCause;
+    Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
     long timerNanos;
     /** Place in {@link Timers}, -1 if none. */
@@ -176,5 +178,6 @@ final class Operation {
         lastNode = node;
         lastTerm = term;
         lastCause = cause;
+        lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
     }
 }

@@ -112,7 +112,8 @@ final class Outcomes {
                 operation.lastNode,
                 operation.lastTerm,
                 text,
-                unknown ? operation.writeId : null);
+                unknown ? operation.writeId : null,
+                operation.lastRefusal);
     }
 
     private static boolean isUnknown(Operation operation) {

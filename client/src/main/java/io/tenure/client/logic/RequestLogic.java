@@ -211,6 +211,11 @@ public final class RequestLogic {
         return false;
     }
 
+    /** Hangs up on nodes of any other cluster; without this, the first node that answers says which one it is. */
+    public void expectCluster(String id) {
+        clusterId = id;
+    }
+
     /** The connection stands and the node accepted the handshake; {@code hello} is its answer. */
     public void connected(long now, int connection, HelloReply hello) {
         Node node = delivery.search.nodeOf(connection);
@@ -313,6 +318,7 @@ public final class RequestLogic {
         }
         if (operation.current == attempt) {
             operation.note(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
+            operation.lastRefusal = outcome;
             if (operation.isLocal() && outcome != Outcome.INVALID) {
                 operation.tried(attempt.node());
                 delivery.submit(operation);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionReply;
 import java.util.List;
 
@@ -49,8 +50,15 @@ public sealed interface Result {
      * @param term of that answer, or -1
      * @param reason for a person
      * @param writeId how to ask again; null unless the outcome is unknown
+     * @param refusal what the last attempt was answered; unspecified if it was not
      */
-    record Failed(Failure failure, int node, long term, String reason, WriteId writeId) implements Result {}
+    record Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal)
+            implements Result {
+        /** Where no node has refused. */
+        public Failed(Failure failure, int node, long term, String reason, WriteId writeId) {
+            this(failure, node, term, reason, writeId, Outcome.OUTCOME_UNSPECIFIED);
+        }
+    }
 
     /** The two ways of not knowing success, and the one of asking the impossible. */
     enum Failure {

@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
@@ -59,11 +60,6 @@ public final class WatchLogic {
         listedTo = index == UNLISTED ? span.getStart() : null;
     }
 
-    /** The least key behind this one. */
-    public static ByteString behind(ByteString key) {
-        return key.concat(ByteString.copyFrom(new byte[1]));
-    }
-
     /** The same until it is answered. */
     public ClientRequest request() {
         if (listedTo != null && page == null) {
@@ -110,7 +106,7 @@ public final class WatchLogic {
         List<KeyState> found = page.getScan().getKeysList();
         ByteString from = listedTo;
         listedTo = page.getScan().getCount() > found.size()
-                ? behind(found.get(found.size() - 1).getKey())
+                ? Spans.behind(found.get(found.size() - 1).getKey())
                 : null;
         page = null;
         if (known == null) {

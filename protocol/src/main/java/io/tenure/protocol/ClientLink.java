@@ -1,4 +1,4 @@
-package io.tenure.client;
+package io.tenure.protocol;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -8,14 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
-import io.tenure.protocol.ConnectHandshake;
-import io.tenure.protocol.FrameDecoder;
-import io.tenure.protocol.FrameEncoder;
-import io.tenure.protocol.FrameGroup;
-import io.tenure.protocol.HandshakeEvent;
-import io.tenure.protocol.Limits;
-import io.tenure.protocol.ProtocolVersion;
-import io.tenure.protocol.SocketErrors;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
@@ -29,10 +21,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/** One connection to a node. Event loop only. */
-final class Link {
+/** One connection to the client port of a node: of the SDK, or of a node that forwards. Event loop only. */
+public final class ClientLink {
     /** Who wants to know. Not called after {@link #close()}. */
-    interface Listener {
+    public interface Listener {
         void connected(int connection, HelloReply hello);
 
         void disconnected(int connection, String reason);
@@ -67,13 +59,13 @@ final class Link {
 
     private boolean closed;
 
-    Link(int connection, Listener listener) {
+    public ClientLink(int connection, Listener listener) {
         this.connection = connection;
         this.listener = listener;
     }
 
     /** Connects to whichever of a node's addresses answers first. */
-    void open(Bootstrap withOptions, List<? extends SocketAddress> addresses) {
+    public void open(Bootstrap withOptions, List<? extends SocketAddress> addresses) {
         bootstrap = withOptions;
         untried.addAll(addresses);
         tryNext();
@@ -125,24 +117,24 @@ final class Link {
     }
 
     /** There will be no connection, or none any more. */
-    void failed(String why) {
+    public void failed(String why) {
         if (!closed) {
             close();
             listener.disconnected(connection, why);
         }
     }
 
-    void send(ClientRequest request) {
+    public void send(ClientRequest request) {
         requests.add(request);
     }
 
-    void flush() {
+    public void flush() {
         if (requests != null) {
             requests.flush();
         }
     }
 
-    void close() {
+    public void close() {
         closed = true;
         dropCandidates();
         if (channel != null) {
@@ -153,7 +145,7 @@ final class Link {
     private void dropCandidates() {
         List<Channel> dropped = List.copyOf(candidates);
         candidates.clear(); // First, as a channel tells at once that it closes.
-        dropped.forEach(Link::drop);
+        dropped.forEach(ClientLink::drop);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing is left to do if it can't be closed.
