@@ -182,13 +182,18 @@ public final class Trial {
         return -1;
     }
 
-    private static boolean holds(KeyCondition condition, byte[] keyValue) {
+    private boolean holds(KeyCondition condition, byte[] keyValue) {
         return switch (condition.getTestCase()) {
             case PRESENT -> condition.getPresent() == (keyValue != null);
             case VALUE -> keyValue != null && condition.getValue().equals(value(keyValue));
             case REVISION -> revision(keyValue) == condition.getRevision();
             case REVISION_AT_MOST -> revision(keyValue) <= condition.getRevisionAtMost();
             case DEADLINE_MILLIS -> deadline(keyValue) == condition.getDeadlineMillis();
+            case EXPIRES_WITHIN_MILLIS ->
+                deadline(keyValue) != 0 && deadline(keyValue) - nowMillis < condition.getExpiresWithinMillis();
+            case OUTLASTS_MILLIS ->
+                deadline(keyValue) == 0 || deadline(keyValue) - nowMillis > condition.getOutlastsMillis();
+            case REVISION_NOT -> revision(keyValue) != condition.getRevisionNot();
             case TEST_NOT_SET -> throw new IllegalArgumentException("a condition without a test");
         };
     }

@@ -74,7 +74,8 @@ public final class Transactions {
     private static String wrongWith(List<KeyCondition> conditions) {
         for (KeyCondition condition : conditions) {
             String wrong = condition.getTestCase() == KeyCondition.TestCase.TEST_NOT_SET
-                    ? "a condition needs a test: present, value, revision, revision_at_most or deadline_millis"
+                    ? "a condition needs a test: present, value, revision, revision_at_most, revision_not, deadline_millis,"
+                            + " expires_within_millis or outlasts_millis"
                     : Limits.tooLong("key", condition.getKey().size(), Limits.KEY_BYTES_MAX);
             if (wrong != null) {
                 return wrong;
