@@ -48,13 +48,25 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-
+    <!-- Its request logic forwards for the Redis and HTTP ports. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>client</artifactId>
       <classifier>plain</classifier>
-      <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -106,6 +118,14 @@
             <configuration>
               <!-- Beside the ordinary artifact, not instead of it. -->
               <outputFile>${project.build.directory}/node.jar</outputFile>
+              <filters combine.children="append">
+                <filter>
+                  <artifact>io.tenure:client</artifact>
+                  <includes>
+                    <include>io/tenure/client/logic/**</include>
+                  </includes>
+                </filter>
+              </filters>
             </configuration>
           </execution>
         </executions>

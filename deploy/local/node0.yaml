@@ -22,6 +22,21 @@ members:
 # members are known by an address that a router translates.
 # bindAddress: 127.0.0.1
 
+# Listeners for Redis clients (docs/redis.md), each off unless its port is named. They have no passwords: whoever reaches them can write.
+redis:
+  port: 7260                       # for any client: forwards what the leader must do
+  clusterPort: 7270                # for clients of Redis Cluster: sends them to the leader
+  optional: true                   # a port that can't be had leaves its listener off, with a warning; by default the start is refused
+#   bindAddress: 127.0.0.1         # 0.0.0.0 for all of this machine; the bindAddress above does not count here
+#   timeoutMillis: 1500            # then a command is answered with an error; keep it below the time-out of your clients
+#   readOnlyStalenessMillis: 0     # how old the data of a GET after READONLY may be; 0: linearizable
+
+# The listener for metrics, health and keys as JSON (docs/http.md), likewise.
+http:
+  port: 7280
+  optional: true
+#   bindAddress: 127.0.0.1
+
 # Folder for the data, seen from where the node is started. This node keeps its own below it: assignment/logs_node_0.
 dataDir: assignment
 

@@ -67,8 +67,26 @@ final class LayersTest {
     private static final String WATCH = "io.tenure.watch..";
     private static final String NET = "io.tenure.net..";
     private static final String NODE = "io.tenure.node..";
+    private static final String FORWARD = "io.tenure.forward..";
+    private static final String REDIS = "io.tenure.redis..";
+    private static final String HTTP = "io.tenure.http..";
     private static final String[] OF_A_NODE = {
-        RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, WATCH, NET, NODE
+        RAFT,
+        ENTRY,
+        HANDOFF,
+        PEER,
+        DISK,
+        FOLDER,
+        JOURNAL,
+        REPAIR,
+        STORE,
+        TRANSACTION,
+        WATCH,
+        NET,
+        FORWARD,
+        REDIS,
+        HTTP,
+        NODE
     };
 
     /** What a pure function needs: values, collections, and what the compiler makes records and lambdas of. */
@@ -307,13 +325,34 @@ final class LayersTest {
                 .accessTargetWhere(target("a new thread", LayersTest::startsThread)));
     }
 
+    /** They are clients of the node, with the SDK's logic: nothing below knows of them, and they see neither store nor disk. */
+    @Test
+    void otherProtocolsStandOnTheGateway() {
+        check(noClasses()
+                .that(resideInAnyPackage(OF_A_NODE).and(not(resideInAnyPackage(FORWARD, REDIS, HTTP, NODE))))
+                .should()
+                .dependOnClassesThat(in(FORWARD, REDIS, HTTP)));
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(FORWARD, REDIS, HTTP)
+                .should()
+                .dependOnClassesThat(in(DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, WATCH, NODE)));
+        check(noClasses().that().resideInAnyPackage(FORWARD, HTTP).should().dependOnClassesThat(in(REDIS)));
+        check(noClasses().that().resideInAnyPackage(FORWARD, REDIS).should().dependOnClassesThat(in(HTTP)));
+    }
+
     @Test
     void nodesDoNotDependOnClients() {
         check(noClasses()
-                .that()
-                .resideInAnyPackage(OF_A_NODE)
+                .that(resideInAnyPackage(OF_A_NODE).and(not(resideInAnyPackage(FORWARD, REDIS, HTTP))))
                 .should()
                 .dependOnClassesThat(in("io.tenure.client..", "io.tenure.cli..")));
+        // Only the logic is in node.jar.
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(FORWARD, REDIS, HTTP)
+                .should()
+                .dependOnClassesThat(in("io.tenure.client", "io.tenure.client.recipes..", "io.tenure.cli..")));
     }
 
     private static void check(ArchRule rule) {

@@ -373,4 +373,9 @@ public final class LogFolder {
         String digits = named ? name.substring(ROLLED.length(), name.length() - TEXT_END.length()) : "";
         return FIRST_INDEX.matcher(digits).matches() ? Long.parseLong(digits) : 0;
     }
+
+    /** Whether the path is that of {@code logs.txt}, or of the file that is about to be. */
+    public static boolean isActiveText(String path) {
+        return path.endsWith("/" + TEXT) || path.endsWith("/" + TEXT + TEMPORARY);
+    }
 }

@@ -25,6 +25,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
 import io.tenure.watch.Watcher;
 import io.tenure.watch.Watches;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class ClientGateway implements Stage {
     private final Tickets tickets;
     private final Watches watches;
     private final ClientOrigins origins;
+    private final GatewayMeter meter = new GatewayMeter();
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
     private final List<Client> answered = new ArrayList<>();
     private final Consumer<Answer> onAnswer = this::onAnswer;
@@ -102,7 +104,7 @@ public final class ClientGateway implements Stage {
 
     /** A client connected; what it asks comes with the handle returned. */
     public Client connect(ClientConnection connection) {
-        return new Client(connection);
+        return new Client(meter.counting(connection));
     }
 
     /**
@@ -177,20 +179,57 @@ public final class ClientGateway implements Stage {
         }
         boolean byLease = mode == ReadMode.LEASE || mode == ReadMode.FOLLOWER || mode == ReadMode.BOUNDED;
         if (byLease && leaseRead.read(key)) {
+            meter.onReadAtOnce(mode);
             client.connection.send(answers.leaseRead(id, shape, leaseRead));
             return;
         }
         boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
         long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
         if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
+            meter.onReadAtOnce(mode);
             client.connection.send(answers.localRead(id, shape, localRead));
             return;
         }
         long ticket = take(client, id, kindOf(mode));
         if (ticket != Tickets.NONE) {
             tickets.setShape(ticket, shape);
+            tickets.setMode(ticket, mode);
             handOver(client, id, ticket, ring.offerRead(ticket, mode, get.getLeastIndex(), key));
         }
+    }
+
+    /**
+     * Reads on the spot for a port of this node that speaks another protocol, by the lease, or else of data that are new enough.
+     *
+     * @param ageMillisMax 0 for a linearizable read
+     * @param found takes the key with its value as {@code KeyValue} has it, or null if it is absent
+     * @return false if that can't be done now: the read must be asked for as a request
+     */
+    public boolean readAtOnce(byte[] key, long ageMillisMax, Consumer<byte[]> found) {
+        if (leaseRead.read(key)) {
+            found.accept(leaseRead.keyValue());
+        } else if (ageMillisMax > 0 && localRead.read(key, 0, ageMillisMax)) {
+            found.accept(localRead.keyValue());
+        } else {
+            return false;
+        }
+        if (leads() && listener.takesNext()) {
+            listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
+        }
+        meter.onReadAtOnce(ageMillisMax == 0 ? ReadMode.LEASE : ReadMode.BOUNDED);
+        meter.onReply(io.tenure.protocol.proto.Outcome.DONE);
+        return true;
+    }
+
+    /** Whether this node's own data can be read, however old they are; not while a snapshot takes their place. */
+    public boolean isReadable() {
+        seams.store().find(new byte[0]);
+        return seams.store().appliedIndex() >= 0;
+    }
+
+    /** What it has counted. */
+    public GatewayMeter meter() {
+        return meter;
     }
 
     /** The applier reads them, between two batches. */
@@ -208,6 +247,7 @@ public final class ClientGateway implements Stage {
                 get.getMode() == ReadMode.SESSION ? Tickets.Kind.GET_SESSION : Tickets.Kind.GET);
         if (ticket != Tickets.NONE) {
             tickets.setShape(ticket, Tickets.Shape.MANY);
+            tickets.setMode(ticket, get.getMode());
             handOver(client, request.getId(), ticket, ring.offer(ticket, request));
         }
     }
@@ -226,6 +266,7 @@ public final class ClientGateway implements Stage {
                 : request;
         long ticket = take(client, request.getId(), kindOf(asked.getScan().getMode()));
         if (ticket != Tickets.NONE) {
+            tickets.setMode(ticket, scan.getMode());
             handOver(client, request.getId(), ticket, ring.offer(ticket, asked));
         }
     }
@@ -269,6 +310,7 @@ public final class ClientGateway implements Stage {
     private void onTransaction(Client client, ClientRequest request) {
         if (leads()) {
             client.writes++;
+            meter.onTransaction(request.getTransaction());
             List<KeyStep> steps = request.getTransaction().getStepsList();
             for (int i = 0; i < steps.size() && listener.takesNext(); i++) {
                 tell(steps.get(i));
@@ -305,6 +347,7 @@ public final class ClientGateway implements Stage {
     private void onWrite(Client client, long id, Write write) {
         if (leads()) {
             client.writes++;
+            meter.onSet(write.isCompareAndSet());
             if (write.isCompareAndSet()) {
                 comparePrefetch.add(write.key());
             }
@@ -492,6 +535,9 @@ public final class ClientGateway implements Stage {
         }
         Client client = tickets.client(slot);
         ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
+        if (answer != null) {
+            meter.onAnswered(tickets.kind(slot) == Tickets.Kind.WRITE, tickets.mode(slot), answer.getOutcome());
+        }
         tickets.release(slot);
         send(client, answer);
     }

@@ -84,6 +84,7 @@ public final class ClientServer {
         channel.config().setRecvByteBufAllocator(readSizes());
         channel.pipeline()
                 .addLast(
+                        gateway.meter().traffic(),
                         decoder,
                         encoder,
                         new AcceptHandshake(
@@ -96,7 +97,7 @@ public final class ClientServer {
     }
 
     /** So much at a time: however much a client sends, peers, timers and other clients come between its reads. */
-    private static RecvByteBufAllocator readSizes() {
+    public static RecvByteBufAllocator readSizes() {
         return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
     }
 

@@ -9,12 +9,12 @@ import java.util.Set;
  * bounds, and a few hundred would still take all memory. Whoever holds most is let go, of equals the one that came first. Event loop
  * only.
  */
-final class HeldBytes {
+public final class HeldBytes {
     /** So much room there is after somebody was let go, so that all are seldom counted. */
     private static final int ROOM_SHARE = 8;
 
     /** Somebody for whom bytes are held. */
-    interface Holder {
+    public interface Holder {
         /** How many there are now. */
         long heldBytes();
 
@@ -27,20 +27,20 @@ final class HeldBytes {
     /** What is held, or more. */
     private long bytes;
 
-    HeldBytes(long bytesMax) {
+    public HeldBytes(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    void add(Holder holder) {
+    public void add(Holder holder) {
         holders.add(holder);
     }
 
-    void remove(Holder holder) {
+    public void remove(Holder holder) {
         holders.remove(holder);
     }
 
     /** Somebody holds so many more. */
-    void grow(long added) {
+    public void grow(long added) {
         bytes += added;
         if (bytes > bytesMax) {
             bytes = holders.stream().mapToLong(Holder::heldBytes).sum();

@@ -15,7 +15,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 
 /** A listening socket and the connections that came in by it. Not to be opened or closed on the event loop itself. */
-final class Listener {
+public final class Listener {
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -35,7 +35,7 @@ final class Listener {
      *     one more waits, not accepted, until another is closed
      * @throws BindException whose message names host and port, and why not
      */
-    static Listener open(
+    public static Listener open(
             Network network, HostPort bind, String who, int openMax, ChannelInitializer<SocketChannel> pipeline)
             throws BindException {
         InetSocketAddress address = bind.resolve();
@@ -79,12 +79,12 @@ final class Listener {
     }
 
     /** Where it listens; tells the port chosen if 0 was asked for. */
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
     }
 
     /** Stops listening and closes what came in; returns when that is done. */
-    void close() {
+    public void close() {
         server.close().awaitUninterruptibly();
         accepted.close().awaitUninterruptibly();
     }

@@ -77,6 +77,7 @@ final class PeerLink {
     private boolean attempting;
     private boolean closed;
     private int failures;
+    private RedisAddresses redis = RedisAddresses.NONE;
     private long upSinceNanos;
     /** Whether the link is lost, and it is not known yet whether the peer's process is gone. */
     private boolean asksWhetherGone;
@@ -147,6 +148,11 @@ final class PeerLink {
         offered.add(frame);
         offeredBytes += bytes;
         return true;
+    }
+
+    /** What the peer has told; nothing while the link is down. Event loop only. */
+    RedisAddresses redisAddresses() {
+        return isUp() ? redis : RedisAddresses.NONE;
     }
 
     /** Writes what was offered; for an agent whose thread is the event loop. */
@@ -401,6 +407,7 @@ final class PeerLink {
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Welcomed welcome) {
+                redis = RedisAddresses.of(welcome.reply());
                 formatRead = Math.max(Format.FIRST, welcome.reply().getFormatRead());
                 membership.known().formats().onHandshake(peer, welcome.reply().getFormatAllowed());
                 up = true;

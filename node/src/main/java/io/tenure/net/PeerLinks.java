@@ -72,6 +72,12 @@ public final class PeerLinks implements PeerSender {
         return link != null && link.isUp();
     }
 
+    /** Where a peer takes Redis clients; nowhere while no link to it is up. Event loop only. */
+    public RedisAddresses redisAddresses(int peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? RedisAddresses.NONE : link.redisAddresses();
+    }
+
     /** Closes all links for good; done when they are closed. The listener is not told of it. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();

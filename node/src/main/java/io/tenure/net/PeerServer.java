@@ -43,6 +43,7 @@ public final class PeerServer {
     private final FrameEncoder encoder = new FrameEncoder();
     private final Map<Integer, Channel> newest = new HashMap<>();
     private Listener listener;
+    private RedisAddresses redis = RedisAddresses.NONE;
 
     /**
      * Makes a server that does not listen yet.
@@ -64,6 +65,11 @@ public final class PeerServer {
                 close(channel);
             }
         });
+    }
+
+    /** Has peers told where they can send Redis clients; before {@link #open}. */
+    public void announce(RedisAddresses addresses) {
+        redis = addresses;
     }
 
     /** Connections that may be open here at once: each peer's old and new one, and some strangers who have not said yet who they are. */
@@ -96,7 +102,7 @@ public final class PeerServer {
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                hello -> doorkeeper.judgePeer(hello, membership, revisionBefore),
+                                hello -> redis.addTo(doorkeeper.judgePeer(hello, membership, revisionBefore)),
                                 PeerFrame.parser(),
                                 Limits.PEER_FRAME_BYTES_MAX,
                                 Limits.HANDSHAKE_MILLIS_MAX),

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 /**
  * Lines that somebody else can cause at will: a few a minute, then a count of those left out. Confined to one thread.
  */
-final class SparseLog {
+public final class SparseLog {
     private static final int LINES_MAX = 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -17,14 +17,14 @@ final class SparseLog {
     private int lines;
     private long leftOut;
 
-    SparseLog(Logger logger, Clock clock) {
+    public SparseLog(Logger logger, Clock clock) {
         this.logger = logger;
         this.clock = clock;
         this.periodStartNanos = clock.nanoTime();
     }
 
     /** Logs a warning, unless there were too many lines lately. */
-    void warn(String format, Object... arguments) {
+    public void warn(String format, Object... arguments) {
         if (isRoom()) {
             logger.warn(format, arguments);
         }

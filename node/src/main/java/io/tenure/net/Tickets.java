@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.tenure.protocol.proto.ReadMode;
 import java.util.Arrays;
 
 /**
@@ -34,6 +35,7 @@ final class Tickets {
     private final long[] requestIds;
     private final Kind[] kinds;
     private final Shape[] shapes;
+    private final ReadMode[] modes;
     private final long[] uses;
     private final int[] free;
     private int freeCount;
@@ -46,6 +48,7 @@ final class Tickets {
         requestIds = new long[ticketsMax];
         kinds = new Kind[ticketsMax];
         shapes = new Shape[ticketsMax];
+        modes = new ReadMode[ticketsMax];
         uses = new long[ticketsMax];
         free = new int[ticketsMax];
         Arrays.setAll(free, i -> ticketsMax - 1 - i);
@@ -95,6 +98,16 @@ final class Tickets {
 
     void setShape(long ticket, Shape shape) {
         shapes[find(ticket)] = shape;
+    }
+
+    /** Of a read; null for all else. */
+    ReadMode mode(int slot) {
+        boolean isRead = kinds[slot] == Kind.GET || kinds[slot] == Kind.GET_SESSION || kinds[slot] == Kind.GET_BOUNDED;
+        return isRead ? modes[slot] : null;
+    }
+
+    void setMode(long ticket, ReadMode mode) {
+        modes[find(ticket)] = mode;
     }
 
     /** Gives the slot back. */

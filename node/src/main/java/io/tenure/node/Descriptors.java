@@ -3,6 +3,7 @@ package io.tenure.node;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.tenure.net.ClientServerLimits;
 import io.tenure.net.PeerServer;
+import io.tenure.node.settings.Settings;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import org.slf4j.Logger;
@@ -17,15 +18,20 @@ final class Descriptors {
 
     private Descriptors() {}
 
-    /** How many clients may connect, at most {@code wanted}; says so if that is less. To be asked once the node's files are open. */
-    static int connectionsMax(int wanted, int members) {
+    /** How many clients may connect to each listener; says so if that is less than the settings want, and it is to. */
+    static int connectionsMax(Settings settings, boolean tells) {
+        int wanted = settings.limits().connectionsMax();
+        int listeners = settings.listeners();
+        int members = settings.members().size();
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         if (!(system instanceof UnixOperatingSystemMXBean unix)) {
             return wanted;
         }
-        long most =
-                connectionsMax(wanted, members, unix.getMaxFileDescriptorCount(), unix.getOpenFileDescriptorCount());
-        if (most < wanted) {
+        // The other listeners refuse, too, and have this node connect to the members' client ports.
+        long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
+        long most = Math.max(
+                1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
+        if (most < wanted && tells) {
             LOGGER.warn(
                     "limits.connectionsMax is {}, but this process may have only {} files and connections open (ulimit -n, or"
                             + " LimitNOFILE of its unit): it takes {} connections of clients",

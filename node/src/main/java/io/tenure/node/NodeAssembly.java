@@ -365,7 +365,7 @@ final class NodeAssembly {
             Settings settings, Seams seams, ClientRing clients, Inbox<Answer> replies, PeerSender peers) {
         SettingsLimits limits = settings.limits();
         return new ClientGateway(
-                new ClusterView(settings.clusterId(), settings.nodeId(), settings.addresses(Settings.Member::client)),
+                clusterView(settings),
                 new LeaseRead(lease::get, store, seams.clock(), KeyHash::of),
                 new GatewaySeams(
                         clients,
@@ -390,6 +390,10 @@ final class NodeAssembly {
                 dump);
     }
 
+    static ClusterView clusterView(Settings settings) {
+        return new ClusterView(settings.clusterId(), settings.nodeId(), settings.addresses(Settings.Member::client));
+    }
+
     /** What can be watched beside the core's own figures, by the names under which {@code kv status -o json} tells it. */
     private SortedMap<String, LongSupplier> numbers() {
         SortedMap<String, LongSupplier> numbers = new TreeMap<>();
@@ -410,6 +414,10 @@ final class NodeAssembly {
 
     ClientGateway gateway() {
         return gateway;
+    }
+
+    RaftMeter raftMeter() {
+        return raftAgent.meter();
     }
 
     StateMachine store() {

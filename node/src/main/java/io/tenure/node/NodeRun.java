@@ -3,10 +3,14 @@ package io.tenure.node;
 import io.tenure.disk.Disk;
 import io.tenure.disk.FileDisk;
 import io.tenure.disk.QuotaDisk;
+import io.tenure.forward.Forwarder;
+import io.tenure.handoff.Bell;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Doorbell;
+import io.tenure.handoff.Durations;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.Stage;
+import io.tenure.http.Serving;
 import io.tenure.journal.JournalFailure;
 import io.tenure.net.ClientServer;
 import io.tenure.net.ClientServerLimits;
@@ -28,10 +32,12 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
+import io.tenure.redis.RedisNode;
 import io.tenure.store.StateMachine;
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -72,24 +78,44 @@ final class NodeRun implements AutoCloseable {
     /** Stages that hold files and have no thread yet that would close them. */
     private final List<Stage> unstarted = new ArrayList<>();
 
+    private final Durations forces;
+    private final RedisListeners redis;
+
     private NodeAssembly assembly;
     private PeerLinks links;
     private PeerServer peerServer;
     /** Looked at by any thread; the others by the one that opens and closes. */
     private volatile ClientServer clientServer;
 
+    /** Null unless it serves. Looked at by any thread. */
+    private volatile Open open;
+
+    private volatile boolean isRepairing;
+
+    /** A run that serves. */
+    record Open(NodeAssembly assembly, Serving serving) {}
+
     /**
      * Prepares a run.
      *
      * @param background for long work beside the stages: filling the table, giving back the room of files
+     * @param forces takes the times of the log's forces
      * @param onFailure takes what ends the run before its time: the first cause, and each failure of the disk; on any thread
      */
-    NodeRun(Settings settings, Clock clock, Network network, Executor background, Consumer<Throwable> onFailure) {
+    NodeRun(
+            Settings settings,
+            Clock clock,
+            Network network,
+            Executor background,
+            Durations forces,
+            Consumer<Throwable> onFailure) {
         this.settings = settings;
         this.clock = clock;
         this.network = network;
         this.background = background;
         this.onFailure = onFailure;
+        this.forces = forces;
+        redis = new RedisListeners(settings);
     }
 
     /**
@@ -107,12 +133,21 @@ final class NodeRun implements AutoCloseable {
                 assembly.dumpStage().stage(),
                 assembly.logStage().stage()));
         NodeIdentity self = assembly.identity();
-        ClientServer clients = new ClientServer(network, self, assembly.gateway(), clientLimits());
+        ClientServerLimits limits = clientLimits(settings, Descriptors.connectionsMax(settings, true));
+        ClientServer clients = new ClientServer(network, self, assembly.gateway(), limits);
+        Bell forwarderBell = new Bell();
+        Forwarder forwarder = settings.listeners() > 1 ? forwarder(forwarderBell) : null;
+        peerServer.announce(redis.open(redisNode(forwarder), limits));
         bind(settings.peerBind(), peerServer::open);
         bind(settings.clientBind(), clients::open);
         clientServer = clients;
         startStages();
+        if (forwarder != null) {
+            startOnLoop(new NodeAssembly.Part(forwarder, forwarderBell));
+        }
         links.open();
+        open = new Open(
+                assembly, new Serving(network, assembly.gateway(), forwarder, assembly.raftMeter()::isRejoining));
         LOGGER.info(
                 "node {} of cluster {} runs: clients {}, peers {}, boot {}, {} threading, transport {}",
                 settings.nodeId(),
@@ -129,6 +164,39 @@ final class NodeRun implements AutoCloseable {
                             + " member has answered it and it has caught up with the leader",
                     settings.nodeId());
         }
+    }
+
+    private Forwarder forwarder(Bell bell) {
+        return new Forwarder(
+                network,
+                NodeAssembly.clusterView(settings),
+                assembly.gateway(),
+                settings.limits().valueBytesMax(),
+                new SplittableRandom(),
+                bell);
+    }
+
+    private RedisNode redisNode(Forwarder forwarder) {
+        StateMachine store = assembly.store();
+        return new RedisNode(
+                network,
+                NodeAssembly.clusterView(settings),
+                assembly.gateway(),
+                forwarder,
+                assembly.status()::get,
+                links::redisAddresses,
+                store::size,
+                store.deadlines()::size);
+    }
+
+    /** Empty before it serves, and once it is being closed. Any thread. */
+    Optional<Open> serving() {
+        return Optional.ofNullable(open);
+    }
+
+    /** Any thread. */
+    boolean isRepairing() {
+        return isRepairing;
     }
 
     private static void tellOfRoom(StateMachine store) {
@@ -150,6 +218,7 @@ final class NodeRun implements AutoCloseable {
      * @throws io.tenure.folder.JournalException if the folder can't be used, or peers can't help
      */
     void openForRepair(long lastIndex, Runnable done) {
+        isRepairing = true;
         NodeAssembly.Part repair = new RepairAssembly(settings, seams(), lastIndex, done).repairStage();
         unstarted.add(repair.stage());
         StageThread thread = newThread(repair);
@@ -179,6 +248,11 @@ final class NodeRun implements AutoCloseable {
     @Override
     public void close() {
         resign();
+        if (open != null && !failed.get()) {
+            redis.drain();
+        }
+        open = null;
+        redis.close();
         if (clientServer != null) {
             clientServer.close();
         }
@@ -216,7 +290,7 @@ final class NodeRun implements AutoCloseable {
 
     private Seams seams() {
         long bytesMax = settings.limits().dataBytesMax();
-        Disk disk = new FileDisk(background);
+        Disk disk = new TimedDisk(new FileDisk(background), clock, forces);
         return new Seams(
                 bytesMax == SettingsLimits.NO_QUOTA ? disk : new QuotaDisk(disk, settings.nodeFolder(), bytesMax),
                 clock,
@@ -237,19 +311,19 @@ final class NodeRun implements AutoCloseable {
                 background);
     }
 
-    private ClientServerLimits clientLimits() {
+    /** Of each listener for clients, whatever their protocol. */
+    static ClientServerLimits clientLimits(Settings settings, int connectionsMax) {
         SettingsLimits limits = settings.limits();
         ClientServerLimits defaults = ClientServerLimits.defaults(limits.valueBytesMax());
         // Clients ask for no longer key than they are told, but this node may hold some from before its limit was
         // lowered.
         return new ClientServerLimits(
-                Descriptors.connectionsMax(
-                        limits.connectionsMax(), settings.members().size()),
+                connectionsMax,
                 Limits.KEY_BYTES_MAX,
                 limits.valueBytesMax(),
                 defaults.unreadBytesMax(),
                 defaults.handshakeMillisMax(),
-                Heap.bytesHeldByClientsMax());
+                Heap.bytesHeldByClientsMax() / settings.listeners());
     }
 
     private static PeerLinkLimits linkLimits(SettingsLimits limits) {
@@ -261,12 +335,7 @@ final class NodeRun implements AutoCloseable {
                 defaults.connectMillisMax());
     }
 
-    /** Opens a port. */
-    private interface Port {
-        void open(HostPort address) throws BindException;
-    }
-
-    private void bind(HostPort address, Port port) {
+    private void bind(HostPort address, OptionalPorts.Port port) {
         try {
             port.open(address);
         } catch (BindException e) {

@@ -50,6 +50,7 @@ final class RaftAgent implements Stage {
     private final NodeListener listener;
     private final SnapshotSchedule snapshots;
     private final LeaderPlacement placement;
+    private final RaftMeter meter;
 
     /** What a peer has sent that is nothing for the core. */
     private record Aside(int from, PeerMessage message) {}
@@ -97,6 +98,7 @@ final class RaftAgent implements Stage {
         this.rings = rings;
         this.listener = listener;
         this.requests = new ClientRequests(raft, sessions, rings.store(), rules, clock, this::step, replies::add);
+        meter = new RaftMeter(raft, rules.self(), rules.members(), placement.roundTrips());
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, rings.store().appliedIndex());
         raft.step(clock.nanoTime(), rings.applied(appliedIndex));
@@ -106,6 +108,11 @@ final class RaftAgent implements Stage {
     /** The core, to look at between turns. */
     Raft raft() {
         return raft;
+    }
+
+    /** What is counted of the core. */
+    RaftMeter meter() {
+        return meter;
     }
 
     /** Done once the core was told to stop, leads no more, and all it had to say of that has left. */
@@ -128,6 +135,7 @@ final class RaftAgent implements Stage {
     public int doWork() {
         takeInputs();
         now = clock.nanoTime();
+        meter.beginTurn(now);
         // Before the inputs: an answer must not speak of what this turn is only about to commit.
         asides.forEach(this::answer);
         asides.clear();
@@ -219,6 +227,7 @@ final class RaftAgent implements Stage {
 
     private void step(Input input) {
         raft.step(now, input);
+        meter.onStep(input);
         noteInstalled();
         noteLogChanges();
         if (input instanceof Input.SnapshotWritten written) {
@@ -277,6 +286,7 @@ final class RaftAgent implements Stage {
     private void handOver(Output output) {
         publishLease();
         publishStatus();
+        meter.endTurn(now, publishedLease, output.events());
         for (Event event : output.events()) {
             if (event.kind().isStatement()) {
                 listener.event(event);
@@ -366,6 +376,7 @@ final class RaftAgent implements Stage {
         for (Output.Send send : output.messages()) {
             boolean sent = rings.sender().send(send.to(), send.message());
             if (!sent && isRpc(send.message())) {
+                meter.onNotSent(send.to(), send.message());
                 listener.rpcFailed(send.to());
             }
         }

@@ -1,12 +1,18 @@
 package io.tenure.node;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tenure.disk.DiskFullException;
 import io.tenure.folder.DamagedException;
 import io.tenure.folder.JournalException;
 import io.tenure.handoff.Clock;
+import io.tenure.handoff.Durations;
+import io.tenure.http.HttpPort;
+import io.tenure.http.Observed;
+import io.tenure.http.Serving;
 import io.tenure.net.Network;
 import io.tenure.node.settings.Settings;
 import io.tenure.node.settings.SettingsException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -52,6 +58,7 @@ public final class TenureNode implements NodeProcess {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final Durations forces = new Durations();
     private final DamageRecord damages = new DamageRecord();
 
     /** When it was last told that there is no room; null if there was. Looked at by {@link #runner} only, as is all below. */
@@ -62,7 +69,12 @@ public final class TenureNode implements NodeProcess {
     /** Last entry that was durable when the run ended whose files are repaired; 0 if they were damaged before one began. */
     private long lastIndex;
 
-    /** Looked at by {@link #runner} only, but for the client port. */
+    /** Null without an HTTP port, as is the next. */
+    private Network httpNetwork;
+
+    private HttpPort http;
+
+    /** Opened and closed by {@link #runner} only. */
     private volatile NodeRun run;
 
     private TenureNode(Settings settings) {
@@ -82,11 +94,48 @@ public final class TenureNode implements NodeProcess {
     public static TenureNode start(Settings settings) {
         TenureNode node = new TenureNode(settings);
         try {
+            Pipeline.await(CompletableFuture.runAsync(node::openHttp, node.runner));
             Pipeline.await(CompletableFuture.runAsync(node::begin, node.runner));
             return node;
         } catch (RuntimeException | Error e) {
             node.close();
             throw e;
+        }
+    }
+
+    /** Before the folder is read, which takes a while with much data: who probes meanwhile must not find the node dead. */
+    private void openHttp() {
+        settings.http().bind().ifPresent(bind -> {
+            httpNetwork = Network.open(task -> new Thread(task, "tenure-http"), clock, resolver);
+            http = new HttpPort(
+                    httpNetwork,
+                    new Runs(),
+                    NodeRun.clientLimits(settings, Descriptors.connectionsMax(settings, false)));
+            OptionalPorts.open(settings, "http.port", bind, settings.http().optional(), http::open);
+        });
+    }
+
+    /** Whichever run there is, as the HTTP port sees it. */
+    private final class Runs implements Observed {
+        private final NodeMetrics metrics = new NodeMetrics(settings, clock, forces);
+
+        private Optional<NodeRun.Open> open() {
+            return Optional.ofNullable(run).flatMap(NodeRun::serving);
+        }
+
+        @Override
+        public Optional<Serving> serving() {
+            return open().map(NodeRun.Open::serving);
+        }
+
+        @Override
+        public boolean isRepairing() {
+            return Optional.ofNullable(run).filter(NodeRun::isRepairing).isPresent();
+        }
+
+        @Override
+        public MetricSnapshots metrics() {
+            return metrics.read(open().map(NodeRun.Open::assembly).orElse(null), isRepairing());
         }
     }
 
@@ -105,7 +154,7 @@ public final class TenureNode implements NodeProcess {
     /** The run that comes now. */
     private NodeRun next() {
         attemptSinceNanos = clock.nanoTime();
-        run = new NodeRun(settings, clock, network, background, this::fail);
+        run = new NodeRun(settings, clock, network, background, forces, this::fail);
         return run;
     }
 
@@ -218,6 +267,10 @@ public final class TenureNode implements NodeProcess {
     private void endRun() {
         if (run != null) {
             run.close();
+        }
+        if (http != null) {
+            http.close();
+            httpNetwork.close();
         }
     }
 

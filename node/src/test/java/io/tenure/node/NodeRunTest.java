@@ -14,7 +14,7 @@ final class NodeRunTest {
     @Test
     void aFailedDiskIsToldEvenAfterAnotherFailure() {
         List<Throwable> told = new ArrayList<>();
-        NodeRun run = new NodeRun(null, null, null, null, told::add);
+        NodeRun run = new NodeRun(null, null, null, null, null, told::add);
         Throwable first = new IllegalStateException("first");
         Throwable disk = new JournalFailure("no force", new IOException("today"));
         run.fail(first);

@@ -1,5 +1,6 @@
 package io.tenure.node.placement;
 
+import io.tenure.handoff.Durations;
 import io.tenure.handoff.Placement;
 import io.tenure.handoff.Placement.Outlook;
 import io.tenure.handoff.PlacementBoard;
@@ -59,6 +60,11 @@ public final class LeaderPlacement {
         this.board = board;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
         this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
+    }
+
+    /** The round trips that were measured, by peer. Any thread. */
+    public SortedMap<Integer, Durations> roundTrips() {
+        return roundTrips.durations();
     }
 
     /** Takes in what is about distances. */

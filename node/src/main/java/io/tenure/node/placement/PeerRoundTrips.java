@@ -1,5 +1,6 @@
 package io.tenure.node.placement;
 
+import io.tenure.handoff.Durations;
 import io.tenure.peer.PeerSender;
 import io.tenure.peer.Ping;
 import io.tenure.peer.Pong;
@@ -25,6 +26,7 @@ final class PeerRoundTrips {
     private final List<Integer> peers;
     private final SortedMap<Integer, List<Long>> samples = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Integer, Long>> told = new TreeMap<>();
+    private final SortedMap<Integer, Durations> durations = new TreeMap<>();
     private final List<Integer> answersDue = new ArrayList<>();
     private final List<Long> answers = new ArrayList<>();
     private long number = Ping.NUMBER_MIN;
@@ -35,6 +37,12 @@ final class PeerRoundTrips {
     PeerRoundTrips(int self, List<Integer> members) {
         this.self = self;
         this.peers = members.stream().filter(each -> each != self).toList();
+        peers.forEach(peer -> durations.put(peer, new Durations()));
+    }
+
+    /** All that were measured, by peer. Any thread. */
+    SortedMap<Integer, Durations> durations() {
+        return durations;
     }
 
     void receive(long now, int from, PeerMessage message) {
@@ -53,6 +61,7 @@ final class PeerRoundTrips {
         if (pong.number() == number) {
             List<Long> newest = samples.computeIfAbsent(from, peer -> new ArrayList<>());
             newest.add(now - pingedNanos);
+            durations.get(from).add(now - pingedNanos);
             if (newest.size() > SAMPLES_MAX) {
                 newest.remove(0);
             }

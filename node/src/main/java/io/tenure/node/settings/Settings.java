@@ -7,10 +7,12 @@ import io.tenure.raft.lease.ClockDrift;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * All that an operator decides about a node. Read once, checked as a whole, immutable. The keys of the file are the
@@ -28,6 +30,8 @@ import java.util.function.Function;
  * @param clockDriftMax how far the rate of a clock may be off, as a fraction (docs/lease.md, 1.1)
  * @param formatMax the latest format of log and snapshots to which the cluster may switch
  * @param placement which member is to lead
+ * @param redis the listeners for Redis clients
+ * @param http the listener for monitors and {@code curl}
  */
 public record Settings(
         SettingsSource source,
@@ -47,6 +51,8 @@ public record Settings(
         SettingsSnapshots snapshots,
         SettingsScrub scrub,
         SettingsPlacement placement,
+        SettingsRedis redis,
+        SettingsHttp http,
         Dump dump,
         LogLevel logLevel) {
 
@@ -183,6 +189,14 @@ public record Settings(
         return bind(self().client);
     }
 
+    /** How many listeners for clients there are, of any protocol. */
+    public int listeners() {
+        return 1
+                + (int) Stream.of(redis.bind(), redis.clusterBind(), http.bind())
+                        .flatMap(Optional::stream)
+                        .count();
+    }
+
     /** The folder of this node, made at the first start. */
     public String nodeFolder() {
         return dataDir + "/logs_node_" + nodeId;
@@ -232,6 +246,7 @@ public record Settings(
             text.append(member.summary());
         }
         text.append("listens on " + peerBind() + " and " + clientBind() + ", keeps its data in " + nodeFolder() + "\n");
+        text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
                 + (formatMax < Format.LATEST ? ", no switch beyond format " + formatMax : "") + "\n");

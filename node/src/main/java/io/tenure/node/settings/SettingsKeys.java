@@ -28,6 +28,8 @@ public final class SettingsKeys {
             "snapshots",
             "scrub",
             "placement",
+            "redis",
+            "http",
             "dump",
             "logLevel");
 
@@ -43,6 +45,8 @@ public final class SettingsKeys {
 
     static final List<String> PLACEMENT = componentsOf(SettingsPlacement.class);
 
+    static final List<String> REDIS = componentsOf(SettingsRedis.class);
+    static final List<String> HTTP = componentsOf(SettingsHttp.class);
     static final List<String> DUMP = componentsOf(Settings.Dump.class);
 
     private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(
@@ -58,6 +62,10 @@ public final class SettingsKeys {
             SCRUB,
             "placement.",
             PLACEMENT,
+            "redis.",
+            REDIS,
+            "http.",
+            HTTP,
             "electionTimeoutMillis.",
             RANGE));
 

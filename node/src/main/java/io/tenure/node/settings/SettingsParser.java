@@ -42,6 +42,8 @@ final class SettingsParser {
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
         Timing timing = durations.timing();
+        SettingsPorts ports = new SettingsPorts(
+                members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
         return new Settings(
                 top.source(),
                 nodeId,
@@ -61,6 +63,8 @@ final class SettingsParser {
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsPlacement.read(
                         top.section("placement", SettingsKeys.PLACEMENT), members, timing.electionTimeoutMaxMillis()),
+                SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
+                SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
                 dump(top.section("dump", SettingsKeys.DUMP)),
                 top.choice("logLevel", LogLevel.INFO));
     }

@@ -45,6 +45,11 @@ public record Lease(long term, long epoch, long endNanos, long readIndexFloor, L
             return all || Arrays.binarySearch(sortedHashes, keyHash) >= 0;
         }
 
+        /** How many keys are in limbo; {@link Integer#MAX_VALUE} if all are. */
+        public int size() {
+            return all ? Integer.MAX_VALUE : sortedHashes.length;
+        }
+
         /** Whether no key is in limbo. */
         public boolean isEmpty() {
             return !all && sortedHashes.length == 0;

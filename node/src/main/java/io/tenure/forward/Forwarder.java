@@ -1,0 +1,248 @@
+package io.tenure.forward;
+
+import com.google.protobuf.ByteString;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelOption;
+import io.tenure.client.logic.Action;
+import io.tenure.client.logic.RequestLogic;
+import io.tenure.client.logic.Result;
+import io.tenure.handoff.Doorbell;
+import io.tenure.handoff.Stage;
+import io.tenure.net.ClientGateway;
+import io.tenure.net.ClusterView;
+import io.tenure.net.Network;
+import io.tenure.protocol.ClientLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Takes requests to whoever can answer them: to this node's gateway by a call, to the others by their client ports. All that is asked
+ * in one round of the event loop leaves in one turn. Each future completes with a {@link Result} within its time-out, in a turn of
+ * this stage. Connects when it is first used. Confined to the network thread.
+ */
+public final class Forwarder implements Stage {
+    /** Leaves time for a second node within what a Redis client waits. */
+    private static final int ATTEMPT_MILLIS = 750;
+
+    private static final int NO_CONNECTION = -1;
+
+    private final Network network;
+    private final ClusterView cluster;
+    private final ClientGateway gateway;
+    private final Doorbell bell;
+    private final HelloReply ownHello;
+    private final Bootstrap bootstrap;
+    private final RequestLogic logic;
+    private final long startNanos;
+    private final Long2ObjectHashMap<CompletableFuture<Result>> callers = new Long2ObjectHashMap<>();
+    private final Map<Integer, ClientLink> links = new HashMap<>();
+    private final ClientLink.Listener news = new News();
+    private GatewayLink own;
+    private int ownConnection = NO_CONNECTION;
+    private boolean isClosed;
+
+    /** Makes it; {@code bell} asks for its turns. */
+    public Forwarder(
+            Network network,
+            ClusterView cluster,
+            ClientGateway gateway,
+            int valueBytesMax,
+            RandomGenerator random,
+            Doorbell bell) {
+        this.network = network;
+        this.cluster = cluster;
+        this.gateway = gateway;
+        this.bell = bell;
+        startNanos = network.clock().nanoTime();
+        ownHello = HelloReply.newBuilder()
+                .setAccepted(true)
+                .setClusterId(cluster.clusterId())
+                .setNodeId(cluster.nodeId())
+                .setKeyBytesMax(Limits.KEY_BYTES_MAX)
+                .setValueBytesMax(valueBytesMax)
+                .build();
+        bootstrap = new Bootstrap()
+                .group(network.loop())
+                .channel(network.transport().channel())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, ATTEMPT_MILLIS);
+        logic = new RequestLogic(
+                TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
+                cluster.clientAddresses().values().stream()
+                        .map(HostPort::toString)
+                        .toList(),
+                random);
+        logic.expectCluster(cluster.clusterId());
+    }
+
+    /** A plain SET of UTF-8, which needs no switch of formats; {@link Result.Written} if it is done. */
+    public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
+        long now = now();
+        return await(logic.write(now, ClientRequest.OperationCase.SET, key, value, after(now, timeoutMillis), null));
+    }
+
+    /** A transaction without a name; {@link Result.Judged} if it is over. */
+    public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
+        long now = now();
+        return await(logic.transact(now, transaction, null, after(now, timeoutMillis), null));
+    }
+
+    /** A linearizable read, here if this node can; {@link Result.FoundMany} if it is done. */
+    public CompletableFuture<Result> read(List<ByteString> keys, int timeoutMillis) {
+        long now = now();
+        return await(logic.getMany(now, keys, ReadMode.FOLLOWER, after(now, timeoutMillis)));
+    }
+
+    /** A scan, or the next changes of a watch; {@link Result.Spanned} if it is done. */
+    public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
+        long now = now();
+        return await(logic.readSpan(now, request, after(now, timeoutMillis)));
+    }
+
+    /** Asks one member, once; {@link Result.Status} if it answers. */
+    public CompletableFuture<Result> status(int member, int timeoutMillis) {
+        long now = now();
+        return await(logic.status(now, cluster.clientAddresses().get(member).toString(), after(now, timeoutMillis)));
+    }
+
+    private CompletableFuture<Result> await(long operation) {
+        CompletableFuture<Result> caller = new CompletableFuture<>();
+        callers.put(operation, caller);
+        if (isClosed) {
+            doWork(); // No turn comes any more; the logic has refused it.
+        } else {
+            bell.ring();
+        }
+        return caller;
+    }
+
+    private long now() {
+        return network.clock().nanoTime() - startNanos;
+    }
+
+    private static long after(long now, int millis) {
+        return now + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    @Override
+    public int doWork() {
+        logic.tick(now());
+        List<Action> actions = logic.takeActions();
+        for (int i = 0; i < actions.size(); i++) {
+            carryOut(actions.get(i));
+        }
+        links.values().forEach(ClientLink::flush);
+        if (own != null) {
+            own.endTurn();
+        }
+        return 0;
+    }
+
+    private void carryOut(Action action) {
+        if (action instanceof Action.Send send) {
+            if (send.connection() == ownConnection) {
+                own.ask(send.request());
+            } else if (links.containsKey(send.connection())) {
+                links.get(send.connection()).send(send.request());
+            }
+        } else if (action instanceof Action.Complete complete) {
+            callers.remove(complete.operation()).complete(complete.result());
+        } else if (action instanceof Action.Connect connect) {
+            connect(connect.connection(), HostPort.parse(connect.address()));
+        } else if (action instanceof Action.Close close) {
+            close(close.connection());
+        }
+    }
+
+    private void connect(int connection, HostPort address) {
+        if (address.equals(cluster.clientAddresses().get(cluster.nodeId()))) {
+            ownConnection = connection;
+            own = new GatewayLink(gateway, reply -> news.received(connection, reply));
+            news.connected(connection, ownHello);
+            return;
+        }
+        ClientLink link = new ClientLink(connection, news);
+        links.put(connection, link);
+        network.resolver().execute(() -> {
+            InetSocketAddress resolved = address.resolve(connection);
+            network.loop().execute(() -> {
+                if (resolved.isUnresolved()) {
+                    link.failed("unknown host");
+                } else {
+                    link.open(bootstrap, List.of(resolved));
+                }
+            });
+        });
+    }
+
+    private void close(int connection) {
+        ClientLink link = links.remove(connection);
+        if (link != null) {
+            link.close();
+        } else if (connection == ownConnection) {
+            own.close();
+            own = null;
+            ownConnection = NO_CONNECTION;
+        }
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        long at = logic.wakeAt();
+        return at == RequestLogic.NEVER ? NEVER : startNanos + at;
+    }
+
+    /** Ends what is under way, each with what is known of it. */
+    @Override
+    public void onClose() {
+        isClosed = true;
+        logic.close(now(), "node " + cluster.nodeId() + " stops serving");
+        doWork();
+    }
+
+    @Override
+    public String roleName() {
+        return "forwarder";
+    }
+
+    private final class News implements ClientLink.Listener {
+        @Override
+        public void connected(int connection, HelloReply hello) {
+            logic.connected(now(), connection, hello);
+            bell.ring();
+        }
+
+        @Override
+        public void disconnected(int connection, String reason) {
+            // Not at once: a write may fail while the links are gone through.
+            network.loop().execute(() -> {
+                links.remove(connection);
+                logic.disconnected(now(), connection, reason);
+                bell.ring();
+            });
+        }
+
+        @Override
+        public void received(int connection, ClientReply reply) {
+            logic.reply(now(), connection, reply);
+            bell.ring();
+        }
+
+        @Override
+        public void readComplete() {}
+    }
+}

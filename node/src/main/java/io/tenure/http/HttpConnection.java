@@ -1,0 +1,193 @@
+package io.tenure.http;
+
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpExpectationFailedEvent;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.net.HeldBytes;
+import io.tenure.net.SparseLog;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of one connection, one after the other; the next is begun when the last answer has left. */
+final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> implements HeldBytes.Holder {
+    private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
+
+    /** Beyond the time-out of any request: the network thread hangs. */
+    private static final int ANSWER_MILLIS_MAX = 2 * Keys.TIMEOUT_MILLIS;
+
+    private final Routes routes;
+    private final HeldBytes heldBytes;
+    private final SparseLog sparseLog;
+    private final int bodyBytesMax;
+    private final Queue<Supplier<CompletableFuture<Response>>> waiting = new ArrayDeque<>();
+    private ChannelHandlerContext context;
+    private boolean isAnswering;
+
+    /** Of requests that are not answered, whole or not. */
+    private long receivedBytes;
+
+    HttpConnection(Routes routes, HeldBytes heldBytes, SparseLog sparseLog, int bodyBytesMax) {
+        this.routes = routes;
+        this.heldBytes = heldBytes;
+        this.sparseLog = sparseLog;
+        this.bodyBytesMax = bodyBytesMax;
+    }
+
+    /** Goes before this handler: makes requests whole, and has one that is too large refused in its turn. */
+    HttpObjectAggregator aggregator() {
+        return new HttpObjectAggregator(bodyBytesMax) {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+                int bytes = message instanceof HttpContent part ? part.content().readableBytes() : 0;
+                long before = receivedBytes;
+                receivedBytes = Math.min(bodyBytesMax, receivedBytes + bytes);
+                heldBytes.grow(receivedBytes - before);
+                super.channelRead(ctx, message);
+            }
+
+            @Override
+            protected Object newContinueResponse(HttpMessage start, int bytesMax, ChannelPipeline pipeline) {
+                boolean isRefused =
+                        HttpUtil.is100ContinueExpected(start) && HttpUtil.getContentLength(start, -1L) > bytesMax;
+                if (!isRefused) {
+                    return super.newContinueResponse(start, bytesMax, pipeline);
+                }
+                pipeline.fireUserEventTriggered(HttpExpectationFailedEvent.INSTANCE);
+                return tooLarge().toNetty();
+            }
+
+            @Override
+            protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
+                // The rest is passed over: who still sends would not hear this if the connection were closed.
+                enqueue(() -> CompletableFuture.completedFuture(tooLarge()));
+            }
+        };
+    }
+
+    private Response tooLarge() {
+        return Response.error(
+                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                "a value of more than " + bodyBytesMax + " bytes (limits.valueBytesMax)");
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        heldBytes.add(this);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        heldBytes.remove(this);
+        waiting.clear();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest message) {
+        try {
+            Request request = Request.of(message);
+            enqueue(() -> routes.answer(request, ctx.channel()));
+        } catch (HttpException e) {
+            enqueue(() -> CompletableFuture.completedFuture(e.response().with("connection", "close")));
+        }
+    }
+
+    private void enqueue(Supplier<CompletableFuture<Response>> answer) {
+        waiting.add(answer);
+        if (isAnswering) {
+            context.channel().config().setAutoRead(false);
+        } else {
+            answerNext();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Whatever is thrown is answered.
+    private void answerNext() {
+        isAnswering = !waiting.isEmpty();
+        if (!isAnswering) {
+            receivedBytes = 0;
+            context.channel().config().setAutoRead(true);
+            return;
+        }
+        CompletableFuture<Response> answer =
+                CompletableFuture.completedFuture(waiting.poll()).thenCompose(Supplier::get);
+        ScheduledFuture<?> limit = context.executor()
+                .schedule(
+                        () -> answer.complete(Response.error(
+                                HttpResponseStatus.GATEWAY_TIMEOUT,
+                                "outcome unknown: the node's network thread does not answer")),
+                        ANSWER_MILLIS_MAX,
+                        TimeUnit.MILLISECONDS);
+        answer.exceptionally(HttpConnection::asResponse)
+                .thenAcceptAsync(
+                        response -> {
+                            limit.cancel(false);
+                            send(response);
+                        },
+                        context.executor());
+    }
+
+    private static Response asResponse(Throwable thrown) {
+        if (thrown.getCause() instanceof HttpException refused) {
+            return refused.response();
+        }
+        LOGGER.error("internal error in an HTTP request", thrown);
+        return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
+    }
+
+    private void send(Response response) {
+        if (response != null) {
+            context.writeAndFlush(response.toNetty())
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                    .addListener(sent -> answerNext());
+            heldBytes.grow(response.body().size());
+        }
+    }
+
+    @Override
+    public long heldBytes() {
+        ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
+        return receivedBytes + (unread == null ? 0 : unread.totalPendingWriteBytes());
+    }
+
+    @Override
+    public void letGo() {
+        sparseLog.warn(
+                "closed an HTTP connection from {}: clients have sent so much in part, or left unread, that there is no memory for more",
+                context.channel().remoteAddress());
+        close();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof IdleStateEvent) {
+            close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOGGER.debug("an HTTP connection from {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        close();
+    }
+
+    private void close() {
+        context.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+}

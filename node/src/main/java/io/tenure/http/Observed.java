@@ -1,0 +1,16 @@
+package io.tenure.http;
+
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.Optional;
+
+/** The node that an {@link HttpPort} tells of. Any thread. */
+public interface Observed {
+    /** The way into the node; empty while it starts or repairs its files. */
+    Optional<Serving> serving();
+
+    /** Whether it mends damaged files. */
+    boolean isRepairing();
+
+    /** As they are now. */
+    MetricSnapshots metrics();
+}

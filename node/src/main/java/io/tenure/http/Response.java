@@ -1,0 +1,55 @@
+package io.tenure.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** An answer that is whole. No header holds anything that a user has stored or sent. */
+record Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
+    static Response json(HttpResponseStatus status, Json.Fields fields) {
+        return new Response(status, "application/json", Json.object(fields), Map.of());
+    }
+
+    static Response text(HttpResponseStatus status, String lines) {
+        return new Response(status, "text/plain; charset=utf-8", ByteString.copyFromUtf8(lines), Map.of());
+    }
+
+    static Response error(HttpResponseStatus status, String why) {
+        Response response = json(status, json -> json.writeStringField("error", why));
+        return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE) ? response.with("retry-after", "1") : response;
+    }
+
+    Response with(String name, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(name, value);
+        return new Response(status, contentType, body, more);
+    }
+
+    FullHttpResponse toNetty() {
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body.toByteArray()));
+        describe(response.headers(), contentType);
+        headers.forEach(response.headers()::set);
+        if (!status.equals(HttpResponseStatus.NOT_MODIFIED)) {
+            HttpUtil.setContentLength(response, body.size());
+        }
+        return response;
+    }
+
+    /** So that no browser takes a value for a page, and no cache gives an old one without asking. */
+    static void describe(HttpHeaders headers, String contentType) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE)
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'none'")
+                .set("x-content-type-options", "nosniff");
+    }
+}

@@ -1,0 +1,86 @@
+package io.tenure.redis;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+
+/** One command as it was sent: its name at place 0, then its arguments. */
+final class Request {
+    private static final int SHOWN_BYTES_MAX = 128;
+    private static final int INTEGER_BYTES_MAX = 20;
+
+    private final byte[][] words;
+    private final String refusal;
+
+    Request(byte[][] words) {
+        this.words = words;
+        refusal = null;
+    }
+
+    /** One that was too large, and has been passed over. */
+    Request(String refusal) {
+        words = new byte[][] {{}};
+        this.refusal = refusal;
+    }
+
+    /** Why it was passed over; null if it was not. */
+    String refusal() {
+        return refusal;
+    }
+
+    int count() {
+        return words.length;
+    }
+
+    /** Not a copy. */
+    byte[] array(int place) {
+        return words[place];
+    }
+
+    ByteString bytes(int place) {
+        return UnsafeByteOperations.unsafeWrap(words[place]);
+    }
+
+    /** All from this place on. */
+    List<ByteString> from(int place) {
+        return IntStream.range(place, words.length).mapToObj(this::bytes).toList();
+    }
+
+    /** Its beginning, for a message. */
+    String shown(int place) {
+        return new String(words[place], 0, Math.min(words[place].length, SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    /** A name or an option, in small letters. */
+    String word(int place) {
+        return shown(place).toLowerCase(Locale.ROOT);
+    }
+
+    /** A number of 64 bits, written the one way that Redis takes. */
+    long integer(int place) {
+        return parseInteger(bytes(place)).orElseThrow(() -> new CommandException(CommandException.NO_INTEGER));
+    }
+
+    static OptionalLong parseInteger(ByteString digits) {
+        String text = digits.size() > INTEGER_BYTES_MAX ? "" : digits.toStringUtf8();
+        try {
+            long number = Long.parseLong(text);
+            return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();
+        } catch (NumberFormatException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** What it takes of memory, roughly. */
+    long heldBytes() {
+        long bytes = 0;
+        for (byte[] word : words) {
+            bytes += word.length + 2 * Long.BYTES;
+        }
+        return bytes;
+    }
+}

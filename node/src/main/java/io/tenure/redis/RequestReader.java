@@ -1,0 +1,195 @@
+package io.tenure.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.tenure.protocol.Limits;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Finds the commands in what a connection brings, in pieces of any size: arrays of bulk strings, or lines as a person types them. Each
+ * byte is looked at once, and copied when its command is whole. A command that is too large is passed over and refused: who is still
+ * sending would hear nothing of an error if the connection were closed.
+ */
+final class RequestReader {
+    static final int WORDS_MAX = 100_000;
+    static final int LINE_BYTES_MAX = 64 << 10;
+
+    /** Beyond these, as in Redis, it is taken for something else than a command. */
+    private static final long WORDS_PLAUSIBLE = Integer.MAX_VALUE;
+
+    private static final long WORD_BYTES_PLAUSIBLE = 512 << 20;
+
+    private static final int HEAD_BYTES_MAX = 16;
+    private static final int USUAL_WORDS = 8;
+    private static final long INCOMPLETE = Long.MIN_VALUE;
+
+    private final int wordBytesMax;
+    private final int commandBytesMax;
+
+    /** Start and length of each word so far; starts count from the reader index, as {@link #scanned} does. */
+    private int[] places = new int[2 * USUAL_WORDS];
+
+    private int words;
+    private long wordsLeft;
+    private int scanned;
+
+    /** Of the word at hand with its line end; 0 between words. */
+    private long bytesLeft;
+
+    private String refusal;
+
+    RequestReader(int wordBytesMax, int commandBytesMax) {
+        this.wordBytesMax = wordBytesMax;
+        this.commandBytesMax = commandBytesMax;
+    }
+
+    /** Takes the next command out; null if it is not whole yet. Unread bytes must stay as they are until the next call. */
+    Request next(ByteBuf in) throws ProtocolException {
+        while (wordsLeft == 0) {
+            if (!in.isReadable()) {
+                return null;
+            }
+            if (in.getByte(in.readerIndex()) == '*') {
+                if (!beginArray(in)) {
+                    return null;
+                }
+            } else {
+                List<byte[]> line = line(in);
+                if (line == null || !line.isEmpty()) {
+                    return line == null ? null : new Request(line.toArray(byte[][]::new));
+                }
+            }
+        }
+        while (wordsLeft > 0) {
+            boolean isWhole = (bytesLeft > 0 || beginWord(in)) && endWord(in);
+            if (refusal != null) {
+                drop(in);
+            }
+            if (!isWhole) {
+                return null;
+            }
+            wordsLeft--;
+        }
+        return take(in);
+    }
+
+    private boolean beginArray(ByteBuf in) throws ProtocolException {
+        long count = head(in, "invalid multibulk length");
+        if (count == INCOMPLETE) {
+            return false;
+        }
+        if (count > WORDS_PLAUSIBLE) {
+            throw new ProtocolException("invalid multibulk length");
+        }
+        if (count > WORDS_MAX) {
+            refusal = "a command of " + count + " words; at most " + WORDS_MAX + " are allowed";
+        }
+        wordsLeft = Math.max(0, count);
+        drop(in);
+        return true;
+    }
+
+    private boolean beginWord(ByteBuf in) throws ProtocolException {
+        if (scanned == in.readableBytes()) {
+            return false;
+        }
+        byte type = in.getByte(in.readerIndex() + scanned);
+        if (type != '$') {
+            throw new ProtocolException("expected '$', got '" + (char) (type & 0xff) + "'");
+        }
+        long length = head(in, "invalid bulk length");
+        if (length == INCOMPLETE) {
+            return false;
+        }
+        if (length < 0 || length > WORD_BYTES_PLAUSIBLE) {
+            throw new ProtocolException("invalid bulk length");
+        }
+        bytesLeft = length + 2;
+        refusal = refusal == null ? Limits.tooLong("value", (int) length, wordBytesMax) : refusal;
+        if (refusal == null && scanned + bytesLeft > commandBytesMax) {
+            refusal = "a command of more than " + commandBytesMax + " bytes; split it";
+        }
+        if (refusal == null) {
+            places = 2 * words == places.length ? Arrays.copyOf(places, 2 * places.length) : places;
+            places[2 * words] = scanned;
+            places[2 * words + 1] = (int) length;
+            words++;
+        }
+        return true;
+    }
+
+    private boolean endWord(ByteBuf in) throws ProtocolException {
+        int passed = (int) Math.min(bytesLeft - 2, in.readableBytes() - scanned);
+        scanned += passed;
+        bytesLeft -= passed;
+        if (bytesLeft > 2 || in.readableBytes() - scanned < 2) {
+            return false;
+        }
+        int end = in.readerIndex() + scanned;
+        if (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
+            throw new ProtocolException("a bulk string is longer than its length says; count bytes, not letters");
+        }
+        scanned += 2;
+        bytesLeft = 0;
+        return true;
+    }
+
+    /** The number behind the type, up to the end of the line. */
+    private long head(ByteBuf in, String otherwise) throws ProtocolException {
+        int first = in.readerIndex() + scanned + 1;
+        boolean isNegative = first < in.writerIndex() && in.getByte(first) == '-';
+        int firstDigit = isNegative ? first + 1 : first;
+        long number = 0;
+        for (int at = firstDigit; at + 1 < in.writerIndex(); at++) {
+            byte digit = in.getByte(at);
+            if (digit == '\r' && at > firstDigit && in.getByte(at + 1) == '\n') {
+                scanned = at + 2 - in.readerIndex();
+                return isNegative ? -number : number;
+            }
+            if (digit < '0' || digit > '9' || at - first >= HEAD_BYTES_MAX) {
+                throw new ProtocolException(otherwise);
+            }
+            number = number * 10 + (digit - '0');
+        }
+        return INCOMPLETE;
+    }
+
+    private Request take(ByteBuf in) {
+        Request request = refusal == null ? new Request(copyWords(in)) : new Request(refusal);
+        drop(in);
+        places = words > USUAL_WORDS ? new int[2 * USUAL_WORDS] : places;
+        words = 0;
+        refusal = null;
+        return request;
+    }
+
+    private byte[][] copyWords(ByteBuf in) {
+        byte[][] copies = new byte[words][];
+        for (int i = 0; i < words; i++) {
+            copies[i] = new byte[places[2 * i + 1]];
+            in.getBytes(in.readerIndex() + places[2 * i], copies[i]);
+        }
+        return copies;
+    }
+
+    private void drop(ByteBuf in) {
+        in.skipBytes(scanned);
+        scanned = 0;
+    }
+
+    /** The words of a line; null if it has not ended. */
+    private List<byte[]> line(ByteBuf in) throws ProtocolException {
+        int end = in.indexOf(in.readerIndex() + scanned, in.writerIndex(), (byte) '\n');
+        scanned = (end < 0 ? in.writerIndex() : end) - in.readerIndex();
+        if (scanned > LINE_BYTES_MAX) {
+            throw new ProtocolException("too big inline request");
+        }
+        if (end < 0) {
+            return null;
+        }
+        String line = in.toString(in.readerIndex(), scanned++, StandardCharsets.ISO_8859_1);
+        drop(in);
+        return InlineWords.of(line);
+    }
+}

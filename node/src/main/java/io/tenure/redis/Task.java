@@ -1,0 +1,18 @@
+package io.tenure.redis;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** What a command comes to. */
+sealed interface Task permits Plan, Task.Job {
+    /** Runs alone, once all before it on its connection is answered. Ends with a {@link CommandException} if it fails. */
+    @FunctionalInterface
+    non-sealed interface Job extends Task {
+        CompletableFuture<Reply> run();
+    }
+
+    /** For what needs no data, but changes how later commands are answered, or tells of earlier ones. */
+    static Job inTurn(Supplier<Reply> reply) {
+        return () -> CompletableFuture.completedFuture(reply.get());
+    }
+}
