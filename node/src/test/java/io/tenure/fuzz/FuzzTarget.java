@@ -11,6 +11,7 @@ import io.tenure.net.HandshakeReplyTarget;
 import io.tenure.net.PeerMessagesTarget;
 import io.tenure.net.PeerPortTarget;
 import io.tenure.node.settings.SettingsTarget;
+import io.tenure.redis.RedisPortTarget;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -38,7 +39,9 @@ public enum FuzzTarget {
     /** A settings file. */
     SETTINGS,
     /** A line of a recorded history. */
-    HISTORY;
+    HISTORY,
+    /** Bytes on a connection of a Redis client, up to the plans of its commands. */
+    REDIS_PORT;
 
     /** The name on command lines and of the corpus file. */
     public String label() {
@@ -59,6 +62,7 @@ public enum FuzzTarget {
             case SNAPSHOT -> SnapshotTarget.run(input);
             case SETTINGS -> SettingsTarget.run(input);
             case HISTORY -> HistoryTarget.run(input);
+            case REDIS_PORT -> RedisPortTarget.run(input);
         }
     }
 

@@ -89,6 +89,9 @@ final class ChangedSettingsTest {
     private static final Set<String> FIXED = Set.of(
             "nodeId", "clusterId", "members[].id", "members[].peer", "members[].client", "bindAddress", "dataDir");
 
+    /** Of listeners that are clients of the node, and leave nothing in its folder; a cluster in memory has none. */
+    private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http)\\..*");
+
     @Test
     void theTableHasARowForEachSetting() throws IOException {
         Set<String> all = new LinkedHashSet<>(SettingsKeys.all());
@@ -99,6 +102,7 @@ final class ChangedSettingsTest {
         }
 
         assertThat(rows).containsExactlyInAnyOrderElementsOf(all);
+        all.removeIf(OF_LISTENERS.asMatchPredicate());
         assertThat(Stream.concat(VALUES.keySet().stream(), FIXED.stream())).containsExactlyInAnyOrderElementsOf(all);
     }
 

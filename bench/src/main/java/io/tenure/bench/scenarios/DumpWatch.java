@@ -7,9 +7,12 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The statements that a node adds to its dump.txt from some moment on. */
 final class DumpWatch {
+    private static final Pattern OF_OFFICE = Pattern.compile("(?i)election|became|stepping|vote|old leader|NO-OP");
+
     private final ProcessCluster cluster;
     private final int id;
     private final int skip;
@@ -51,7 +54,8 @@ final class DumpWatch {
         Await.await(
                 patience,
                 () -> missing(statements) == null ? Boolean.TRUE : null,
-                () -> "\"" + missing(statements) + "\" in dump.txt of node " + id);
+                () -> "\"" + missing(statements) + "\" in dump.txt of node " + id + ", which tells of its office: "
+                        + lines().stream().filter(OF_OFFICE.asPredicate()).toList() + cluster.describe());
         List<String> evidence = new ArrayList<>();
         for (String statement : statements) {
             evidence.add("node " + id + " dump.txt: " + statement);

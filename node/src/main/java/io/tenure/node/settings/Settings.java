@@ -246,7 +246,9 @@ public record Settings(
             text.append(member.summary());
         }
         text.append("listens on " + peerBind() + " and " + clientBind() + ", keeps its data in " + nodeFolder() + "\n");
-        text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
+        if (listeners() > 1) {
+            text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
+        }
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
                 + (formatMax < Format.LATEST ? ", no switch beyond format " + formatMax : "") + "\n");

@@ -94,7 +94,8 @@ public final class SettingsKeys {
     /** What an operator who wrote {@code key} under {@code prefix} should do about it. */
     static String advice(String prefix, String key, List<String> known) {
         for (var group : GROUPS.entrySet()) {
-            if (group.getValue().contains(key)) {
+            // Who writes "port" elsewhere more likely means that of peers or clients.
+            if (group.getValue().contains(key) && !key.equals("port")) {
                 return group.getKey().isEmpty()
                         ? "did you mean " + key + " at the top level?"
                         : "did you mean " + group.getKey() + key + "?";

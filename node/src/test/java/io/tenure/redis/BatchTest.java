@@ -1,0 +1,89 @@
+package io.tenure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.TransactionReply;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What commands are told when the answer to their request is lost, or there is none. */
+final class BatchTest {
+    private static final String LOST = "-UNKNOWN done, but its answer is lost";
+
+    private static List<String> answers(Result result, String... commands) throws ProtocolException {
+        Session session = Planning.session(false);
+        Batch batch = new Batch(session);
+        for (String command : commands) {
+            Request request = new Request(InlineWords.of(command).toArray(byte[][]::new));
+            assertThat(batch.add((Plan) session.port().commands().plan(session, request)))
+                    .isTrue();
+        }
+        List<String> answers = new ArrayList<>();
+        batch.answer(result, reply -> answers.add(Planning.written(reply, false).strip()));
+        return answers;
+    }
+
+    private static Result forgotten(boolean changed) {
+        return new Result.Judged(
+                0,
+                1,
+                5,
+                TransactionReply.newBuilder()
+                        .setHeld(true)
+                        .setChanged(changed)
+                        .setForgotten(true)
+                        .build());
+    }
+
+    private static Result failed(Result.Failure failure, Outcome refusal) {
+        return new Result.Failed(failure, 0, 1, "why", null, refusal);
+    }
+
+    @Test
+    void afterALostAnswerNothingIsMadeUp() throws Exception {
+        assertThat(answers(
+                        forgotten(true),
+                        "SET a 1",
+                        "INCR n",
+                        "GET a",
+                        "SETNX b 1",
+                        "DEL a",
+                        "EXPIRE a 5",
+                        "MSET a 1 b 2",
+                        "PING"))
+                .containsExactly("+OK", LOST, LOST, LOST, LOST, LOST, "+OK", "+PONG");
+        assertThat(answers(forgotten(true), "MULTI", "SET a 1", "INCR n", "EXEC"))
+                .endsWith("*2\r\n+OK\r\n" + LOST);
+        assertThat(answers(forgotten(true), "DEL a b")).containsExactly(LOST);
+    }
+
+    @Test
+    void aLoneLockLearnsWhetherItIsTaken() throws Exception {
+        assertThat(answers(forgotten(true), "SET lock me NX PX 100")).containsExactly("+OK");
+        assertThat(answers(forgotten(false), "SET lock me NX PX 100")).containsExactly("$-1");
+        assertThat(answers(forgotten(true), "DELEX lock IFEQ me")).containsExactly(":1");
+        assertThat(answers(forgotten(false), "MSETNX a 1 b 2")).containsExactly(":0");
+        assertThat(answers(forgotten(true), "PEXPIRE lock 100")).containsExactly(":1");
+        assertThat(answers(forgotten(false), "PEXPIRE lock 100"))
+                .as("absent, or the same deadline")
+                .containsExactly(LOST);
+    }
+
+    @Test
+    void theFirstWordSaysWhetherItMayBeSentAgain() throws Exception {
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.NOT_LEADER), "INCR n"))
+                .containsExactly("-CLUSTERDOWN no leader; why");
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.BUSY), "INCR n"))
+                .containsExactly("-TRYAGAIN too much under way; why");
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.DISK_FULL), "INCR n"))
+                .containsExactly("-MISCONF why");
+        String unknown = "-UNKNOWN may or may not have taken effect; why";
+        assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.DISK_FULL), "GET n", "INCR n", "WAIT 1 0"))
+                .containsExactly(unknown, unknown, ":0");
+        assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.UNKNOWN), "TTL n"))
+                .containsExactly("-CLUSTERDOWN no leader; why");
+    }
+}

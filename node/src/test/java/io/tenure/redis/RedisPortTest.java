@@ -1,0 +1,342 @@
+package io.tenure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.Versioned;
+import io.tenure.node.ClusterWithPorts;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands over sockets, at a cluster of three. */
+@Tag("slow")
+final class RedisPortTest {
+    /** Commands with the beginnings of their answers. Each of them may stand in a transaction. */
+    private static final String STRINGS = """
+            GET a | nil
+            SET a 1 XX | nil
+            SET a 1 NX | +OK
+            SET a 2 NX GET | "1"
+            SET a 3 IFEQ 2 | nil
+            SET a 3 IFEQ 1 | +OK
+            SET a 3 NX XX | -ERR syntax error
+            SET a 3 EX 0 | -ERR invalid expire time in 'set' command
+            SETNX a 4 | :0
+            GETSET a 9223372036854775806 | "3"
+            INCR a | :9223372036854775807
+            INCR a | -ERR increment or decrement would overflow
+            DECRBY n 5 | :-5
+            APPEND n x | :3
+            INCR n | -ERR value is not an integer or out of range
+            INCRBYFLOAT n 1 | -ERR value is not a valid float
+            INCRBYFLOAT f 1.50 | "1.5"
+            STRLEN n | :3
+            MSETNX b 1 n 2 | :0
+            MSETNX n 2 b 1 | :0
+            MSETNX b 1 c 2 | :1
+            MSETNX b 1 d 2 | :0
+            MGET b c d n | ["1", "2", nil, "-5x"]
+            MSET b 1 c | -ERR wrong number of arguments for 'mset' command
+            EXISTS b b d | :2
+            TYPE b | +string
+            DEL b b d | :1
+            TYPE b | +none
+            GETDEL c | "2"
+            DELEX f IFEQ 2 | :0
+            DELIFEQ f 1.5 | :1
+            SET "\\xff\\x00" "\\xac\\xed\\r\\n" | +OK
+            STRLEN "\\xff\\x00" | :4
+            TTL c | :-2
+            TTL a | :-1
+            EXPIRE c 1000 | :0
+            EXPIRE a 1000 XX | :0
+            EXPIRE a 1000 GT | :0
+            EXPIRE a 1000 NX | :1
+            EXPIRE a 2000 NX | :0
+            EXPIRE a 2000 LT | :0
+            EXPIRE a 500 GT | :0
+            EXPIRE a 2999 XX GT | :1
+            SET a 5 KEEPTTL | +OK
+            TTL a | :29
+            EXPIRE a 199 LT | :1
+            GETEX a | "5"
+            PTTL a | :19
+            PERSIST a | :1
+            PERSIST a | :0
+            GETEX a EXAT 4102444850 | "5"
+            EXPIRETIME a | :41024448
+            SET a 6 | +OK
+            TTL a | :-1
+            PEXPIREAT a 1 | :1
+            EXISTS a | :0
+            SETEX a 100 me | +OK
+            EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 799000 | :1
+            TTL a | :79
+            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
+            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
+            EVAL "return 1" 0 | -ERR Tenure runs no Lua
+            EVALSHA 0000 1 a me | -NOSCRIPT
+            PING | +PONG
+            """;
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterWithPorts cluster;
+
+    private final List<RespClient> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        assertThat(connect(cluster.redisPort(cluster.follower())).call("FLUSHALL"))
+                .isEqualTo("+OK");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (RespClient client : clients) {
+            client.close();
+        }
+    }
+
+    private RespClient connect(int port) throws IOException {
+        clients.add(new RespClient(port));
+        return clients.get(clients.size() - 1);
+    }
+
+    private RespClient atFollower() throws IOException {
+        return connect(cluster.redisPort(cluster.follower()));
+    }
+
+    private static List<String> column(String script, int place) {
+        return script.lines().map(line -> line.split(" \\| ", -1)[place]).toList();
+    }
+
+    private static void play(RespClient client, String script) throws IOException {
+        for (String line : script.lines().toList()) {
+            playAtOnce(client, line);
+        }
+    }
+
+    private static void playAtOnce(RespClient client, String script) throws IOException {
+        List<String> commands = column(script, 0);
+        List<String> answers = column(script, 1);
+        client.send(String.join("\r\n", commands) + "\r\n");
+        for (int i = 0; i < commands.size(); i++) {
+            assertThat(client.read()).as(commands.get(i)).startsWith(answers.get(i));
+        }
+    }
+
+    @Test
+    void commandsOneByOneAtTheLeader() throws IOException {
+        play(connect(cluster.redisPort(cluster.leader())), STRINGS);
+    }
+
+    @Test
+    void commandsOneByOneAtAFollower() throws IOException {
+        play(atFollower(), STRINGS);
+    }
+
+    @Test
+    void commandsInAPipeline() throws IOException {
+        playAtOnce(atFollower(), STRINGS);
+    }
+
+    @Test
+    void commandsInATransactionAreOneLineOfTheLog() throws IOException {
+        RespClient client = atFollower();
+        int linesBefore = cluster.log(cluster.leader()).size();
+        play(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
+
+        assertThat(client.call("EXEC")).containsSubsequence(column(STRINGS, 1));
+        assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
+        assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
+                .containsExactly(linesBefore + 1L);
+    }
+
+    @Test
+    void aWatchedKeyThatChangesOrGetsADeadlineAborts() throws IOException {
+        RespClient client = atFollower();
+        RespClient other = atFollower();
+        for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
+            play(client, "WATCH w | +OK");
+            play(other, change);
+            playAtOnce(client, "INCR before | :\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
+        }
+        playAtOnce(client, """
+                SET w 1 | +OK
+                WATCH w | +OK
+                MULTI | +OK
+                INCR n | +QUEUED
+                EXEC | [:1]
+                WATCH w | +OK
+                SET w 2 | +OK
+                MULTI | +OK
+                EXEC | nil
+                MULTI | +OK
+                INCR n | +QUEUED
+                LPUSH list 1 | -ERR unknown command 'LPUSH'
+                EXEC | -EXECABORT
+                MGET n before | ["1", "4"]
+                """);
+    }
+
+    @Test
+    void oneCommandThatIsRefusedDoesNotFailItsNeighbours() throws IOException {
+        RespClient client = atFollower();
+        client.call("SET", "large", "v".repeat(64 << 10));
+        playAtOnce(client, """
+                INCR n | :1
+                APPEND large v | -ERR the value would have 65537 bytes
+                INCR n | :2
+                SET %s v | -ERR key of 4097 bytes
+                INCR n | :3
+                """.formatted("k".repeat(4097)));
+        assertThat(client.call("SET", "large", "v".repeat(1 << 20))).startsWith("-ERR a value of 1048576 bytes");
+        assertThat(client.call("STRLEN", "large")).isEqualTo(":65536");
+    }
+
+    @Test
+    void aLongPipelineIsAnsweredInOrderThoughItIsReadOnlyAtItsEnd() throws IOException {
+        RespClient client = atFollower();
+        String value = "v".repeat(1000);
+        int pairs = 10_000;
+        client.call("SET", "large", value);
+        client.send((RespClient.encode("INCR", "n") + RespClient.encode("GET", "large")).repeat(pairs));
+        client.endOutput();
+        for (int i = 1; i <= pairs; i++) {
+            assertThat(client.read() + client.read()).isEqualTo(":" + i + '"' + value + '"');
+        }
+        assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void scansFindEveryKeyOnceAndOneDelTakesThemAll() throws IOException {
+        RespClient client = atFollower();
+        List<String> keys =
+                IntStream.range(0, 2500).mapToObj(i -> "user:" + i).sorted().toList();
+        playAtOnce(
+                client,
+                keys.stream().map(key -> "SET " + key + " v | +OK\n").collect(Collectors.joining()) + "SET z v | +OK");
+
+        List<String> found = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<String> page = List.of(client.call("SCAN", cursor, "MATCH", "user:*", "COUNT", "700")
+                    .split("[\\[\\]\", ]+", 0));
+            cursor = page.get(1);
+            found.addAll(page.subList(2, page.size()));
+        } while (!cursor.equals("0"));
+
+        assertThat(found).isEqualTo(keys);
+        play(client, """
+                DBSIZE | :2501
+                KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
+                SCAN 17 | -ERR invalid cursor
+                SCAN 0 TYPE list | ["0", []]
+                MGET %1$s | -ERR a read of 2500 keys; at most 1000
+                DEL absent %1$s | :2500
+                KEYS * | ["z"]
+                """.formatted(String.join(" ", keys)));
+    }
+
+    @Test
+    void whatClientsSendWhenTheyConnect() throws IOException {
+        RespClient client = atFollower();
+        playAtOnce(client, """
+                HELLO 4 | -NOPROTO
+                CONFIG GET appendonly | ["appendonly", "yes"]
+                SUBSCRIBE news | ["subscribe", "news", :1]
+                GET a | -ERR Can't execute 'get'
+                UNSUBSCRIBE | ["unsubscribe", "news", :0]
+                HELLO 3 AUTH default any SETNAME app | {"server", "redis", "version", "7.2.0", "proto", :3, "id", :
+                CONFIG GET appendonly | {"appendonly", "yes"}
+                CLIENT GETNAME | "app"
+                CLIENT SETNAME "a b" | -ERR Client names
+                CLIENT MAINT_NOTIFICATIONS ON | -ERR unknown subcommand 'MAINT_NOTIFICATIONS'
+                "x\\r\\n+OK" | -ERR unknown command 'x??+OK'
+                SELECT 1 | -ERR DB index is out of range
+                INFO replication | "txt:# Replication
+                COMMAND INFO mset | [["mset", :-3, [+write], :1, :-1, :2,
+                CLUSTER SLOTS | -ERR This instance has cluster support disabled
+                SET a 1 | +OK
+                WAIT 1 0 | :1
+                WAIT 5 20000 | :2
+                RESET | +RESET
+                CLIENT GETNAME | nil
+                QUIT | +OK
+                """);
+        assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void theBodyOfABrowsersRequestIsNotTakenForCommands() throws IOException {
+        RespClient client = atFollower();
+        client.send("POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET a 1\r\n");
+        assertThat(client.read()).startsWith("-ERR this is the port for Redis clients");
+        assertThatThrownBy(client::read).isInstanceOf(IOException.class);
+        assertThat(cluster.client().get("a")).isEmpty();
+    }
+
+    @Test
+    void clusterClientsAreSentToTheLeaderWhereverItMoves() throws Exception {
+        int follower = cluster.follower();
+        int leader = cluster.leader();
+        RespClient client = connect(cluster.clusterPort(follower));
+        cluster.client().set("a", "1");
+        play(client, """
+                SET a 2 | -MOVED 15495 127.0.0.1:%1$d
+                GET a | -MOVED 15495 127.0.0.1:%1$d
+                CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d,
+                ROLE | ["slave", "127.0.0.1", :%1$d
+                READONLY | +OK
+                GET a | "1"
+                DEL a | -MOVED
+                """.formatted(cluster.clusterPort(leader)));
+        play(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
+
+        cluster.client().transfer(follower);
+
+        play(client, "SET a 2 | +OK\nROLE | [\"master\"");
+        RespClient atOld = connect(cluster.clusterPort(leader));
+        ClusterWithPorts.await("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
+    }
+
+    @Test
+    void setsOfTextNeedNoSwitchOfFormats(@TempDir Path other) throws Exception {
+        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
+                RespClient client = new RespClient(old.redisPort(0))) {
+            playAtOnce(client, """
+                    SET a 1 | +OK
+                    SET b 2 | +OK
+                    TTL a | :-1
+                    EXISTS a b c | :2
+                    INCR a | -ERR deletes, conditions, counters
+                    GET b | "2"
+                    """);
+            assertThat(old.log(0)).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
+        }
+    }
+}
