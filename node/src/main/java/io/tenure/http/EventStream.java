@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * {@code /watch}: changes as server-sent events. The next ones are asked for when the last have left, so a slow reader holds one
@@ -107,7 +108,10 @@ final class EventStream {
     private void onAnswer(Result result) {
         if (result instanceof Result.Failed failed) {
             // Nothing is lost, and it goes on when it can.
-            send("event: trouble\n", json -> json.writeStringField("error", failed.reason()));
+            send(
+                    "event: trouble\n",
+                    json -> json.writeStringField("error", failed.reason()),
+                    Limits.WATCH_WAIT_MILLIS_MAX);
             return;
         }
         WatchLogic.Told told = logic.onReply(((Result.Spanned) result).reply());
@@ -121,14 +125,17 @@ final class EventStream {
     private void tell(WatchLogic.Told told) {
         boolean isNews = !told.changes().isEmpty() || told.startsOver() || told.isResync();
         String position = PositionToken.of(told.index());
-        send("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", json -> {
-            json.writeStringField("position", position);
-            if (isNews) {
-                json.writeBooleanField("startsOver", told.startsOver());
-                json.writeBooleanField("resync", told.isResync());
-                writeChanges(json, told.changes());
-            }
-        });
+        send(
+                "event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n",
+                json -> {
+                    json.writeStringField("position", position);
+                    if (isNews) {
+                        json.writeBooleanField("startsOver", told.startsOver());
+                        json.writeBooleanField("resync", told.isResync());
+                        writeChanges(json, told.changes());
+                    }
+                },
+                0);
     }
 
     private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
@@ -145,12 +152,13 @@ final class EventStream {
     }
 
     /** JSON has no end of a line in it, so no value can end the event or begin a field. */
-    private void send(String fields, Json.Fields data) {
+    @SuppressWarnings("FutureReturnValueIgnored") // The next question tells its failures itself.
+    private void send(String fields, Json.Fields data, int pauseMillis) {
         ByteString event = ByteString.copyFromUtf8(fields + "data: ")
                 .concat(Json.object(data))
                 .concat(ByteString.copyFromUtf8("\n"));
         channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event.toByteArray())))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
-                .addListener(sent -> ask());
+                .addListener(sent -> channel.eventLoop().schedule(this::ask, pauseMillis, TimeUnit.MILLISECONDS));
     }
 }

@@ -53,7 +53,8 @@ final class Health {
         checks.put(
                 "linearizable_read",
                 () -> ofServing(node -> node.readLinearizably()
-                        .thenApply(reply -> reply.getOutcome() == Outcome.DONE ? PASSED : reply.getReason())));
+                        .thenApply(reply ->
+                                reply.getOutcome() == Outcome.DONE ? PASSED : "refused: " + reply.getReason())));
         checks.put(
                 "voter",
                 () -> ofServing(node -> CompletableFuture.completedFuture(
@@ -78,7 +79,7 @@ final class Health {
     String notServing() {
         return observed.isRepairing()
                 ? "the node repairs its files"
-                : "the node reads its files, or waits for room on its disk";
+                : "the node starts or stops; its log says more";
     }
 
     private CompletableFuture<String> ofServing(Function<Serving, CompletableFuture<String>> check) {

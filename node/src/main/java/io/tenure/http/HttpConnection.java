@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpExpectationFailedEvent;
@@ -16,6 +17,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.net.HeldBytes;
 import io.tenure.net.SparseLog;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -31,16 +33,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Beyond the time-out of any request: the network thread hangs. */
     private static final int ANSWER_MILLIS_MAX = 2 * Keys.TIMEOUT_MILLIS;
 
+    private record Waiting(int bodyBytes, Supplier<CompletableFuture<Response>> answer) {}
+
     private final Routes routes;
     private final HeldBytes heldBytes;
     private final SparseLog sparseLog;
     private final int bodyBytesMax;
-    private final Queue<Supplier<CompletableFuture<Response>>> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
     private ChannelHandlerContext context;
     private boolean isAnswering;
 
-    /** Of requests that are not answered, whole or not. */
-    private long receivedBytes;
+    /** Of the body that is being read. */
+    private long partBytes;
+
+    /** Of the bodies of requests that are not answered; the aggregator reads on to the end of a body, paused or not. */
+    private long waitingBytes;
 
     HttpConnection(Routes routes, HeldBytes heldBytes, SparseLog sparseLog, int bodyBytesMax) {
         this.routes = routes;
@@ -55,9 +62,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
                 int bytes = message instanceof HttpContent part ? part.content().readableBytes() : 0;
-                long before = receivedBytes;
-                receivedBytes = Math.min(bodyBytesMax, receivedBytes + bytes);
-                heldBytes.grow(receivedBytes - before);
+                partBytes = Math.min(bodyBytesMax, partBytes + bytes);
+                heldBytes.grow(bytes);
                 super.channelRead(ctx, message);
             }
 
@@ -75,7 +81,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             @Override
             protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
                 // The rest is passed over: who still sends would not hear this if the connection were closed.
-                enqueue(() -> CompletableFuture.completedFuture(tooLarge()));
+                enqueue(0, () -> CompletableFuture.completedFuture(tooLarge()));
             }
         };
     }
@@ -102,14 +108,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest message) {
         try {
             Request request = Request.of(message);
-            enqueue(() -> routes.answer(request, ctx.channel()));
+            enqueue(request.body().size(), () -> routes.answer(request, ctx.channel()));
         } catch (HttpException e) {
-            enqueue(() -> CompletableFuture.completedFuture(e.response().with("connection", "close")));
+            enqueue(0, () -> CompletableFuture.completedFuture(e.response().with("connection", "close")));
         }
     }
 
-    private void enqueue(Supplier<CompletableFuture<Response>> answer) {
-        waiting.add(answer);
+    private void enqueue(int bodyBytes, Supplier<CompletableFuture<Response>> answer) {
+        waiting.add(new Waiting(bodyBytes, answer));
+        waitingBytes += bodyBytes;
+        partBytes = 0;
         if (isAnswering) {
             context.channel().config().setAutoRead(false);
         } else {
@@ -121,12 +129,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private void answerNext() {
         isAnswering = !waiting.isEmpty();
         if (!isAnswering) {
-            receivedBytes = 0;
             context.channel().config().setAutoRead(true);
             return;
         }
+        Waiting next = waiting.poll();
         CompletableFuture<Response> answer =
-                CompletableFuture.completedFuture(waiting.poll()).thenCompose(Supplier::get);
+                CompletableFuture.completedFuture(next.answer()).thenCompose(Supplier::get);
         ScheduledFuture<?> limit = context.executor()
                 .schedule(
                         () -> answer.complete(Response.error(
@@ -138,6 +146,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .thenAcceptAsync(
                         response -> {
                             limit.cancel(false);
+                            waitingBytes -= next.bodyBytes();
                             send(response);
                         },
                         context.executor());
@@ -163,7 +172,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     @Override
     public long heldBytes() {
         ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
-        return receivedBytes + (unread == null ? 0 : unread.totalPendingWriteBytes());
+        return partBytes + waitingBytes + (unread == null ? 0 : unread.totalPendingWriteBytes());
     }
 
     @Override
@@ -183,7 +192,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOGGER.debug("an HTTP connection from {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        if (cause instanceof IOException || cause instanceof CodecException) {
+            LOGGER.debug("an HTTP connection from {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        } else {
+            sparseLog.warn("closed an HTTP connection from {}", ctx.channel().remoteAddress(), cause);
+        }
         close();
     }
 

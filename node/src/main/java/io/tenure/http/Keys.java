@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import io.netty.handler.codec.http.HttpHeaderNames;
 
 /** {@code /keys}: one key read, written or deleted, or a page of many. All is linearizable, on any node. */
 final class Keys {
@@ -75,6 +76,9 @@ final class Keys {
 
     static CompletableFuture<Response> put(Serving node, Request request, ByteString key, Executor here) {
         request.allow("ttlMillis");
+        if (request.headers().contains(HttpHeaderNames.CONTENT_RANGE)) {
+            throw HttpException.badRequest("Content-Range is refused, as the part would replace the value; send all of it");
+        }
         KeyStep.Builder step =
                 KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(request.body());
         request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
@@ -87,8 +91,8 @@ final class Keys {
                     .thenApplyAsync(
                             result -> written(
                                     key,
-                                    HttpException.expect(Result.Written.class, result)
-                                            .index()),
+                                    node.revisionOf(HttpException.expect(Result.Written.class, result)
+                                            .index())),
                             here);
         }
         return transact(node, conditions, step, here, judged -> written(key, judged.index()));

@@ -110,7 +110,7 @@ record Request(
                 .forEach(span::setEnd);
         if (span.hasEnd() && order.compare(span.getStart(), span.getEnd()) > 0) {
             throw HttpException.badRequest(
-                    "the range ends before it starts; the lower key is the start, also in reverse");
+                    "no key fits all of " + String.join(", ", parameters.keySet()) + "; the lower key is the start, also in reverse");
         }
         String wrong = Limits.tooLong(
                 "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);

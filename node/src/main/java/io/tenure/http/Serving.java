@@ -14,6 +14,7 @@ import io.tenure.protocol.proto.StatusRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** The way from the HTTP port's thread into a node that serves. Futures complete on the network thread, if that runs. */
 public final class Serving {
@@ -21,17 +22,30 @@ public final class Serving {
     private final ClientGateway gateway;
     private final Forwarder forwarder;
     private final BooleanSupplier isRejoining;
+    private final LongSupplier switchIndex;
 
-    /** Makes it; {@code isRejoining} is asked on any thread. */
-    public Serving(Network network, ClientGateway gateway, Forwarder forwarder, BooleanSupplier isRejoining) {
+    /** Makes it; {@code isRejoining} and the index of the switch of formats are asked on any thread. */
+    public Serving(
+            Network network,
+            ClientGateway gateway,
+            Forwarder forwarder,
+            BooleanSupplier isRejoining,
+            LongSupplier switchIndex) {
         this.network = network;
         this.gateway = gateway;
         this.forwarder = forwarder;
         this.isRejoining = isRejoining;
+        this.switchIndex = switchIndex;
     }
 
     boolean isRejoining() {
         return isRejoining.getAsBoolean();
+    }
+
+    /** Of the key that a plain write at this index has set; -1 unless that is known to stand behind the switch of formats. */
+    long revisionOf(long index) {
+        long switched = switchIndex.getAsLong();
+        return switched > 0 && index > switched ? index : -1;
     }
 
     CompletableFuture<Result> forward(Function<Forwarder, CompletableFuture<Result>> request) {

@@ -201,14 +201,15 @@ public final class ClientGateway implements Stage {
     /**
      * Reads on the spot for a port of this node that speaks another protocol, by the lease, or else of data that are new enough.
      *
+     * @param leastIndex what older data must hold at least
      * @param ageMillisMax 0 for a linearizable read
      * @param found takes the key with its value as {@code KeyValue} has it, or null if it is absent
      * @return false if that can't be done now: the read must be asked for as a request
      */
-    public boolean readAtOnce(byte[] key, long ageMillisMax, Consumer<byte[]> found) {
+    public boolean readAtOnce(byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
         if (leaseRead.read(key)) {
             found.accept(leaseRead.keyValue());
-        } else if (ageMillisMax > 0 && localRead.read(key, 0, ageMillisMax)) {
+        } else if (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax)) {
             found.accept(localRead.keyValue());
         } else {
             return false;

@@ -34,10 +34,9 @@ final class Descriptors {
         if (most < wanted && tells) {
             LOGGER.warn(
                     "limits.connectionsMax is {}, but this process may have only {} files and connections open (ulimit -n, or"
-                            + " LimitNOFILE of its unit): it takes {} connections of clients",
+                            + " LimitNOFILE of its unit): it takes {} connections of clients{}",
                     wanted,
-                    unix.getMaxFileDescriptorCount(),
-                    most);
+                    unix.getMaxFileDescriptorCount(), most, listeners == 1 ? "" : " at each of its " + listeners + " listeners");
         }
         return Math.toIntExact(most);
     }

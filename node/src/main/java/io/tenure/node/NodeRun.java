@@ -82,6 +82,7 @@ final class NodeRun implements AutoCloseable {
     private final RedisListeners redis;
 
     private NodeAssembly assembly;
+    private NettyStageRunner forwarding;
     private PeerLinks links;
     private PeerServer peerServer;
     /** Looked at by any thread; the others by the one that opens and closes. */
@@ -136,18 +137,24 @@ final class NodeRun implements AutoCloseable {
         ClientServerLimits limits = clientLimits(settings, Descriptors.connectionsMax(settings, true));
         ClientServer clients = new ClientServer(network, self, assembly.gateway(), limits);
         Bell forwarderBell = new Bell();
-        Forwarder forwarder = settings.listeners() > 1 ? forwarder(forwarderBell) : null;
+        Forwarder forwarder = settings.hasRedisOrHttp() ? forwarder(forwarderBell) : null;
         peerServer.announce(redis.open(redisNode(forwarder), limits));
         bind(settings.peerBind(), peerServer::open);
         bind(settings.clientBind(), clients::open);
         clientServer = clients;
         startStages();
         if (forwarder != null) {
-            startOnLoop(new NodeAssembly.Part(forwarder, forwarderBell));
+            forwarding = startOnLoop(new NodeAssembly.Part(forwarder, forwarderBell));
         }
         links.open();
         open = new Open(
-                assembly, new Serving(network, assembly.gateway(), forwarder, assembly.raftMeter()::isRejoining));
+                assembly,
+                new Serving(
+                        network,
+                        assembly.gateway(),
+                        forwarder,
+                        assembly.raftMeter()::isRejoining,
+                        assembly.store()::switchIndex));
         LOGGER.info(
                 "node {} of cluster {} runs: clients {}, peers {}, boot {}, {} threading, transport {}",
                 settings.nodeId(),
@@ -252,6 +259,10 @@ final class NodeRun implements AutoCloseable {
             redis.drain();
         }
         open = null;
+        if (forwarding != null) {
+            // What is still under way is answered with what is known of it: cut off, its client would send it again.
+            forwarding.stop().join();
+        }
         redis.close();
         if (clientServer != null) {
             clientServer.close();
@@ -398,11 +409,12 @@ final class NodeRun implements AutoCloseable {
         return thread;
     }
 
-    private void startOnLoop(NodeAssembly.Part each) {
+    private NettyStageRunner startOnLoop(NodeAssembly.Part each) {
         NettyStageRunner runner = network.newRunner(this::fail);
         runners.add(runner);
         connect(each, runner);
         runner.start(each.stage());
+        return runner;
     }
 
     private static void connect(NodeAssembly.Part each, Doorbell runner) {

@@ -94,7 +94,10 @@ final class Batch {
                 && found.versions().stream().anyMatch(version -> version.getDeadlineMillis() != 0);
     }
 
-    /** A resend is told the sum of a lone addition only if that asks for nothing more; then it is the transaction that fails by no sum. */
+    /**
+     * After a lost answer the leader can still tell the sum of a lone addition, but not the value before it, which the wording of an error
+     * needs. So that is sent without asking for it, and as one that fails the transaction if there is no sum: the failure tells the value.
+     */
     private boolean isLoneAddition() {
         return steps.size() == 1 && conditions.isEmpty() && steps.get(0).getKind() == StepKind.ADD;
     }
@@ -162,6 +165,7 @@ final class Batch {
         if (result instanceof Result.Judged judged) {
             TransactionReply reply = judged.reply();
             if (!reply.getHeld()) {
+                // A lone addition.
                 StepReply.Builder noSum =
                         StepReply.newBuilder().setSkipped(true).setPrevious(reply.getFailedKey());
                 return new Results(List.of(noSum.build()), false, 0);
@@ -169,6 +173,7 @@ final class Batch {
             return new Results(
                     reply.getForgotten() ? null : reply.getStepsList(), reply.getChanged(), reply.getTimeMillis());
         }
+        // A plain SET, whose OK asks for no result.
         return new Results(null, true, 0);
     }
 

@@ -46,6 +46,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         return new Command(name, arity, Kind.WRITE, keys, (session, request) -> plan.apply(request));
     }
 
+    /** Its short answer is made when it is read, which may be before earlier commands are done, or EXEC has aborted. */
     static Command local(String name, int arity, BiFunction<Session, Request, Reply> reply) {
         return new Command(
                 name, arity, Kind.LOCAL, Keys.NONE, (session, request) -> Plan.of(reply.apply(session, request)));

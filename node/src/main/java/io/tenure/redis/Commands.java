@@ -25,7 +25,8 @@ final class Commands {
                         ConnectionCommands.all(),
                         ServerCommands.all(),
                         ClusterCommands.all(),
-                        List.of(Command.local("command", -1, (session, request) -> describe(request))))
+                        List.of(Command.alone(
+                                "command", -1, (session, request) -> Task.inTurn(() -> describe(request)))))
                 .flatMap(List::stream)
                 .forEach(command -> byName.put(command.name(), command));
     }

@@ -23,7 +23,7 @@ final class ConnectionCommands {
                 Command.local("echo", 2, (session, request) -> new Reply.Bulk(request.bytes(1))),
                 Command.local("auth", -2, (session, request) -> authenticate(request)),
                 Command.local("select", 2, (session, request) -> select(request)),
-                Command.local("client", -2, ConnectionCommands::client),
+                new Command("client", -2, Command.Kind.LOCAL, Command.Keys.NONE, ConnectionCommands::planClient),
                 Command.alone("hello", -1, (session, request) -> Task.inTurn(() -> hello(session, request))),
                 atAnyTime("quit", -1, ConnectionCommands::quit),
                 atAnyTime("reset", 1, ConnectionCommands::reset),
@@ -117,6 +117,13 @@ final class ConnectionCommands {
             throw new CommandException("ERR Client names cannot contain spaces, newlines or special characters.");
         }
         return name;
+    }
+
+    /** The list may be long, so a batch must not gather many. */
+    private static Task planClient(Session session, Request request) {
+        return request.word(1).equals("list")
+                ? Task.inTurn(() -> client(session, request))
+                : Plan.of(client(session, request));
     }
 
     private static Reply client(Session session, Request request) {

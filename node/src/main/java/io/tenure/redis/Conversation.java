@@ -93,7 +93,7 @@ final class Conversation {
         if (task == null) {
             readBytes = 0;
             try {
-                Request request = reader.next(in);
+                Request request = read(in);
                 if (request == null || answerAtOnce(request)) {
                     return request != null;
                 }
@@ -112,6 +112,14 @@ final class Conversation {
         return true;
     }
 
+    private Request read(ByteBuf in) throws ProtocolException {
+        Request request = reader.next(in);
+        if (request != null) {
+            port.onCommandRead();
+        }
+        return request;
+    }
+
     private boolean answerAtOnce(Request request) {
         byte[] name = request.array(0);
         boolean isGet = request.count() == 2
@@ -125,8 +133,7 @@ final class Conversation {
                 && request.array(1).length <= Limits.KEY_BYTES_MAX
                 && port.node()
                         .gateway()
-                        .readAtOnce(
-                                request.array(1), session.readsHere ? port.readOnlyStalenessMillis() : 0, writeFound);
+                        .readAtOnce(request.array(1), session.writtenIndex(), session.stalenessMillisMax(), writeFound);
     }
 
     private Task plan(Request request) {
@@ -150,7 +157,7 @@ final class Conversation {
         next = first;
         while (next instanceof Plan plan && batch.add(plan)) {
             try {
-                Request request = readBytes < BYTES_A_SLICE ? reader.next(in) : null;
+                Request request = readBytes < BYTES_A_SLICE ? read(in) : null;
                 next = request == null ? null : plan(request);
             } catch (ProtocolException e) {
                 next = lastWords(e.getMessage());

@@ -74,6 +74,10 @@ final class Multi {
         return isOpen;
     }
 
+    boolean isWatching() {
+        return !watched.isEmpty();
+    }
+
     long heldBytes() {
         return queuedBytes + watchedBytes;
     }
@@ -158,7 +162,7 @@ final class Multi {
             return plan;
         }
         throw new CommandException("EXECABORT Transaction discarded because of: its " + each.command.name()
-                + " has more keys than a transaction holds");
+                + " is too large for a transaction");
     }
 
     private static Plan joined(List<KeyCondition> conditions, List<Plan> plans) {

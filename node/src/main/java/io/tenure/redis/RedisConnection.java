@@ -37,7 +37,6 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
     private ByteBuf out;
     private Conversation.State state = Conversation.State.WANTS_BYTES;
-    private boolean hasInputEnded;
     private boolean isTurnDue;
     private ScheduledFuture<?> stall;
     private long counted;
@@ -75,7 +74,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            hasInputEnded = true;
+            session.hasInputEnded = true;
             work();
         }
     }
@@ -115,7 +114,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
             exceptionCaught(context, e);
             return;
         }
-        state = state == Conversation.State.WANTS_BYTES && hasInputEnded ? Conversation.State.ENDED : state;
+        state = state == Conversation.State.WANTS_BYTES && session.hasInputEnded ? Conversation.State.ENDED : state;
         dropRead();
         flush();
         if (state == Conversation.State.YIELDS && context.channel().isWritable()) {

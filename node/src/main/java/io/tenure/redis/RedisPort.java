@@ -41,6 +41,7 @@ public final class RedisPort {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private boolean isDraining;
     private long lastId;
+    private long commandsRead;
     private Listener listener;
 
     /**
@@ -127,6 +128,18 @@ public final class RedisPort {
         if (isDraining && connections.isEmpty()) {
             drained.complete(null);
         }
+    }
+
+    long connectionsTaken() {
+        return lastId;
+    }
+
+    void onCommandRead() {
+        commandsRead++;
+    }
+
+    long commandsRead() {
+        return commandsRead;
     }
 
     boolean isDraining() {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * answered, so only who wants more has to wait; then the members are asked.
  */
 final class ReplicaWait {
-    private static final int PAUSE_MILLIS = 5;
+    private static final int PAUSE_MILLIS_MAX = 250;
 
     private final Session session;
     private final RedisNode node;
@@ -20,6 +20,7 @@ final class ReplicaWait {
     private final long endNanos;
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
     private final Set<Integer> holders = new HashSet<>();
+    private int pauseMillis;
 
     private ReplicaWait(Session session, long wanted, long millis) {
         this.session = session;
@@ -58,10 +59,13 @@ final class ReplicaWait {
     private void ask() {
         long leftMillis =
                 TimeUnit.NANOSECONDS.toMillis(endNanos - node.network().clock().nanoTime());
-        if (holders.size() > wanted || leftMillis <= 0 || session.isClosed()) {
+        boolean isLeft =
+                session.isClosed() || session.hasInputEnded || session.port().isDraining();
+        if (holders.size() > wanted || leftMillis <= 0 || (isLeft && pauseMillis > 0)) {
             reply.complete(Reply.of(Math.max(ofMajority(session), holders.size() - 1)));
             return;
         }
+        pauseMillis = (int) Math.min(leftMillis, Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis + 1));
         CompletableFuture<?>[] round = node.cluster().clientAddresses().keySet().stream()
                 .filter(member -> !holders.contains(member))
                 .map(member -> node.forwarder()
@@ -72,7 +76,7 @@ final class ReplicaWait {
         CompletableFuture.allOf(round)
                 .thenRun(() -> node.network()
                         .loop()
-                        .schedule(this::ask, holders.size() > wanted ? 0 : PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+                        .schedule(this::ask, holders.size() > wanted ? 0 : pauseMillis, TimeUnit.MILLISECONDS));
     }
 
     private void note(Result result) {

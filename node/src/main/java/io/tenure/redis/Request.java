@@ -22,8 +22,8 @@ final class Request {
     }
 
     /** One that was too large, and has been passed over. */
-    Request(String refusal) {
-        words = new byte[][] {{}};
+    Request(byte[] name, String refusal) {
+        words = new byte[][] {name};
         this.refusal = refusal;
     }
 

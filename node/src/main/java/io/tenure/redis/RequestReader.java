@@ -22,6 +22,7 @@ final class RequestReader {
 
     private static final int HEAD_BYTES_MAX = 16;
     private static final int USUAL_WORDS = 8;
+    private static final byte[] NO_NAME = {};
     private static final long INCOMPLETE = Long.MIN_VALUE;
 
     private final int wordBytesMax;
@@ -38,6 +39,9 @@ final class RequestReader {
     private long bytesLeft;
 
     private String refusal;
+
+    /** Of a command that is refused. */
+    private byte[] name = NO_NAME;
 
     RequestReader(int wordBytesMax, int commandBytesMax) {
         this.wordBytesMax = wordBytesMax;
@@ -82,9 +86,6 @@ final class RequestReader {
         if (count > WORDS_PLAUSIBLE) {
             throw new ProtocolException("invalid multibulk length");
         }
-        if (count > WORDS_MAX) {
-            refusal = "a command of " + count + " words; at most " + WORDS_MAX + " are allowed";
-        }
         wordsLeft = Math.max(0, count);
         drop(in);
         return true;
@@ -106,9 +107,9 @@ final class RequestReader {
             throw new ProtocolException("invalid bulk length");
         }
         bytesLeft = length + 2;
-        refusal = refusal == null ? Limits.tooLong("value", (int) length, wordBytesMax) : refusal;
-        if (refusal == null && scanned + bytesLeft > commandBytesMax) {
-            refusal = "a command of more than " + commandBytesMax + " bytes; split it";
+        if (refusal == null) {
+            refusal = tooLarge((int) length);
+            name = refusal == null || words == 0 ? NO_NAME : copyWord(in, 0);
         }
         if (refusal == null) {
             places = 2 * words == places.length ? Arrays.copyOf(places, 2 * places.length) : places;
@@ -117,6 +118,17 @@ final class RequestReader {
             words++;
         }
         return true;
+    }
+
+    /** With this word; null if it is not. */
+    private String tooLarge(int length) {
+        if (words == 1 && wordsLeft >= WORDS_MAX) {
+            return "a command of " + (wordsLeft + 1) + " words; at most " + WORDS_MAX + " are allowed";
+        }
+        String tooLong = Limits.tooLong("value", length, wordBytesMax);
+        return tooLong == null && scanned + bytesLeft > commandBytesMax
+                ? "a command of more than " + commandBytesMax + " bytes; split it"
+                : tooLong;
     }
 
     private boolean endWord(ByteBuf in) throws ProtocolException {
@@ -156,7 +168,7 @@ final class RequestReader {
     }
 
     private Request take(ByteBuf in) {
-        Request request = refusal == null ? new Request(copyWords(in)) : new Request(refusal);
+        Request request = refusal == null ? new Request(copyWords(in)) : new Request(name, refusal);
         drop(in);
         places = words > USUAL_WORDS ? new int[2 * USUAL_WORDS] : places;
         words = 0;
@@ -167,10 +179,15 @@ final class RequestReader {
     private byte[][] copyWords(ByteBuf in) {
         byte[][] copies = new byte[words][];
         for (int i = 0; i < words; i++) {
-            copies[i] = new byte[places[2 * i + 1]];
-            in.getBytes(in.readerIndex() + places[2 * i], copies[i]);
+            copies[i] = copyWord(in, i);
         }
         return copies;
+    }
+
+    private byte[] copyWord(ByteBuf in, int place) {
+        byte[] copy = new byte[places[2 * place + 1]];
+        in.getBytes(in.readerIndex() + places[2 * place], copy);
+        return copy;
     }
 
     private void drop(ByteBuf in) {

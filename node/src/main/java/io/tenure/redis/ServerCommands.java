@@ -107,7 +107,7 @@ final class ServerCommands {
                         "run_id:" + port.topology().ownName(),
                         "tcp_port:" + port.topology().ownAddress().port(),
                         "uptime_in_seconds:" + port.uptimeSeconds()));
-        sections.put("Clients", List.of("connected_clients:" + port.sessions().count()));
+        sections.put("Clients", List.of("connected_clients:" + port.sessions().count(), "blocked_clients:0"));
         sections.put(
                 "Memory",
                 List.of(
@@ -115,6 +115,7 @@ final class ServerCommands {
                         "maxmemory:" + memory.dataBytesMax(),
                         "maxmemory_policy:noeviction"));
         sections.put("Persistence", List.of("loading:0", "aof_enabled:1"));
+        sections.put("Stats", List.of("total_connections_received:" + port.connectionsTaken(), "total_commands_processed:" + port.commandsRead()));
         sections.put("Replication", replication(port));
         sections.put("Cluster", List.of("cluster_enabled:" + (port.isCluster() ? 1 : 0)));
         sections.put(

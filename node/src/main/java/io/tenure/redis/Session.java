@@ -26,6 +26,10 @@ final class Session {
     boolean takesRedirects;
 
     boolean hasQuit;
+
+    /** The client sends no more; it may be gone, or wait for its answers. */
+    boolean hasInputEnded;
+
     String name = "";
     String libraryName = "";
     String libraryVersion = "";
@@ -74,6 +78,11 @@ final class Session {
 
     boolean isLastWriteUnknown() {
         return isLastWriteUnknown;
+    }
+
+    /** What is read under a WATCH must be no older than the revision that it guards. */
+    int stalenessMillisMax() {
+        return readsHere && !multi.isWatching() ? port.readOnlyStalenessMillis() : 0;
     }
 
     int subscriptions() {

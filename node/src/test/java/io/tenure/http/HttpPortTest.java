@@ -44,9 +44,11 @@ final class HttpPortTest {
     private static ClusterWithPorts cluster;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws Exception {
         cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
-        cluster.client().delete("so that keys have revisions");
+        assertThat(ask("PUT", "/keys/first", "v")).isEqualTo("200 {'key':'first','revision':-1}");
+        // Keys have revisions from here on.
+        cluster.client().delete("first");
     }
 
     @AfterAll
@@ -170,6 +172,7 @@ final class HttpPortTest {
         assertThat(ask("PUT", "/keys/large", "v".repeat(1 << 20)))
                 .startsWith("413 ")
                 .contains("65536");
+        assertThat(ask("PUT", "/keys/part", "v", "Content-Range", "bytes 3-3/4")).startsWith("400 ");
         assertThat(ask("POST", "/keys/a", "")).startsWith("405 ");
         assertThat(ask("GET", "/healthz", "")).startsWith("404 ").contains("/readyz");
         assertThat(raw("GET /keys/100% HTTP/1.1\r\n\r\n"))

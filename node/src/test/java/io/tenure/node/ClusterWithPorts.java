@@ -95,7 +95,7 @@ public final class ClusterWithPorts implements AutoCloseable {
                 clusterId: ports
                 dataDir: '%s'
                 profile: geo
-                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000}
+                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000}
                 http: {port: %d}
                 %s
                 members:

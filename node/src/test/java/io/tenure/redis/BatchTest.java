@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionReply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,21 @@ final class BatchTest {
         assertThat(answers(forgotten(false), "PEXPIRE lock 100"))
                 .as("absent, or the same deadline")
                 .containsExactly(LOST);
+    }
+
+    @Test
+    void aWatchThatWasPassedOverAbortsItsTransaction() {
+        Session session = Planning.session(false);
+        List<Request> requests = new ArrayList<>();
+        String said = RespClient.encode("WATCH", "k".repeat(65)) + "MULTI\nSET a 1\nEXEC\n";
+        RedisPortTarget.read(said.getBytes(StandardCharsets.UTF_8), 1, requests);
+
+        List<Plan> plans = requests.stream()
+                .map(request -> (Plan) session.port().commands().plan(session, request))
+                .toList();
+
+        assertThat(plans).noneMatch(Plan::needsData);
+        assertThat(plans.get(3).reply(Results.NONE)).isEqualTo(Reply.NULL_ARRAY);
     }
 
     @Test

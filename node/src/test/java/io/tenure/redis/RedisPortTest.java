@@ -203,6 +203,18 @@ final class RedisPortTest {
                 """);
     }
 
+    /** A follower hears of a commit after the writer does. */
+    @Test
+    void olderDataAreNeverOlderThanOwnWritesOrAWatch() throws IOException {
+        RespClient client = atFollower();
+        play(client, "READONLY | +OK");
+        for (int i = 0; i < 100; i++) {
+            play(client, "SET own " + i + " | +OK\nGET own | \"" + i + '"');
+            cluster.client().set("other", "v" + i);
+            play(client, "WATCH other | +OK\nGET other | \"v" + i + "\"\nUNWATCH | +OK");
+        }
+    }
+
     @Test
     void oneCommandThatIsRefusedDoesNotFailItsNeighbours() throws IOException {
         RespClient client = atFollower();
@@ -312,7 +324,7 @@ final class RedisPortTest {
                 CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d,
                 ROLE | ["slave", "127.0.0.1", :%1$d
                 READONLY | +OK
-                GET a | "1"
+                MGET a | ["1"]
                 DEL a | -MOVED
                 """.formatted(cluster.clusterPort(leader)));
         play(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));

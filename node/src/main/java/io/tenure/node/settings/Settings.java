@@ -197,6 +197,11 @@ public record Settings(
                         .count();
     }
 
+    /** Whether any of their ports is named. */
+    public boolean hasRedisOrHttp() {
+        return listeners() > 1;
+    }
+
     /** The folder of this node, made at the first start. */
     public String nodeFolder() {
         return dataDir + "/logs_node_" + nodeId;
@@ -246,7 +251,7 @@ public record Settings(
             text.append(member.summary());
         }
         text.append("listens on " + peerBind() + " and " + clientBind() + ", keeps its data in " + nodeFolder() + "\n");
-        if (listeners() > 1) {
+        if (hasRedisOrHttp()) {
             text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
         }
         text.append(timingSummary()).append("\n");
