@@ -11,11 +11,13 @@
 #                    [--out DIR]              results; bench/target/results
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs
 #                    [--jvm-options OPTIONS]  of every JVM, nodes and clients; the same heap for all
-#   bench/compare.sh --help                   everything else
+#   bench/compare.sh --redis                  instead: Tenure's Redis port beside Redis, in four minutes; redis.md and redis.json.
+#                                             3 rounds, windows of 3 s after 0.3 s, --settle 90 once; no --systems, --workloads, --kills
+#   bench/compare.sh [--redis] --help         everything else
 #
-# etcd is the program of this machine's distribution: it is installed if apt-get and the right to use it are there, and left
-# out by name otherwise. The other systems come from the registry that Maven uses. A system that can't be run is named with
-# the reason. Exit code 0: measured; 1: nothing could be measured; 2: it could not run.
+# etcd and Redis are the programs of this machine's distribution: each is installed if apt-get and the right to use it are there,
+# and left out by name otherwise. The other systems come from the registry that Maven uses. A system that can't be run is named
+# with the reason. Exit code 0: measured; 1: nothing could be measured; 2: it could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="compare.sh"
@@ -45,29 +47,44 @@ wants_etcd() { # ARGUMENTS...
 node="$root/node/target/node.jar"
 bench="$root/bench/target/bench.jar"
 peers="$root/bench/peers/target/peers.jar"
+redis=""
+for argument in "$@"; do
+  shift
+  if [ "$argument" = --redis ]; then redis=1; else set -- "$@" "$argument"; fi
+done
 help=""
 case " $* " in *" --help "* | *" -h "*) help=1 ;; esac
 if [ -n "$help" ] && [ ! -f "$bench" ]; then
   sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
   exit 0
 fi
+jars=("$node" "$bench")
+if [ -z "$redis" ]; then jars+=("$peers"); fi
 stale=""
-for jar in "$node" "$bench" "$peers"; do
+for jar in "${jars[@]}"; do
   if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then stale=1; fi
 done
 if [ -n "$stale" ] && [ -z "$help" ]; then
   echo "building" >&2
-  rm -f "$peers"
-  if build -Ppeers; then
-    touch "$node" "$bench" "$peers"
+  if [ -n "$redis" ]; then
+    build || exit 2
+    touch "${jars[@]}"
+  elif rm -f "$peers" && build -Ppeers; then
+    touch "${jars[@]}"
   else
     echo "compare.sh: the other systems could not be built; building Tenure alone" >&2
     build || exit 2
   fi
 fi
-if wants_etcd "$@"; then provide_etcd; fi
+comparison=compare
+if [ -n "$redis" ]; then
+  comparison=compare-redis
+  if [ -z "$help" ]; then provide_redis; fi
+elif wants_etcd "$@"; then
+  provide_etcd
+fi
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 command -v "$java" > /dev/null || { echo "compare.sh: no java found; a JDK of version 17 or newer is needed" >&2; exit 2; }
-exec "$java" -jar "$bench" compare "$@"
+exec "$java" -jar "$bench" "$comparison" "$@"

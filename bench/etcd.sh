@@ -1,29 +1,42 @@
 # shellcheck shell=bash disable=SC2154
-# Installs etcd, for the scripts that measure it beside Tenure. Sourced; the caller sets `me`. Runs on bash 3.2 and up.
+# Installs etcd or Redis, for the scripts that measure them beside Tenure. Sourced; the caller sets `me`. Runs on bash 3.2 and up.
 
-provide_etcd() { # unless there is one; says why not if it can't
-  if command -v etcd > /dev/null; then return; fi
+provide_etcd() { provide etcd etcd-server etcd; }
+
+provide_redis() { provide redis-server redis-server; }
+
+provide() { # PROGRAM PACKAGE...: the first of the packages that can be had, unless the program is there; says why not if it can't
+  local program="$1"
+  shift
+  if command -v "$program" > /dev/null; then return; fi
   if ! command -v apt-get > /dev/null; then
-    echo "$me: there is no etcd, and no apt-get to install it; it is left out" >&2
+    echo "$me: there is no $program, and no apt-get to install it; it is left out" >&2
     return
   fi
   local sudo=""
   if [ "$(id -u)" -ne 0 ]; then
     if ! command -v sudo > /dev/null || ! sudo -n true 2> /dev/null; then
-      echo "$me: there is no etcd, and no right to install it; it is left out" >&2
+      echo "$me: there is no $program, and no right to install it; it is left out" >&2
       return
     fi
     sudo="sudo -n"
   fi
-  echo "installing etcd" >&2
+  echo "installing $program" >&2
   # The package would start a server of its own, which would take part of the machine.
   local policy=/usr/sbin/policy-rc.d
   local own_policy=""
   if [ ! -e "$policy" ]; then
     printf '#!/bin/sh\nexit 101\n' | $sudo tee "$policy" > /dev/null && $sudo chmod +x "$policy" && own_policy=1
   fi
-  { $sudo apt-get update -q && { $sudo apt-get install -q -y --no-install-recommends etcd-server \
-    || $sudo apt-get install -q -y --no-install-recommends etcd; }; } >&2 \
-    || echo "$me: etcd could not be installed; it is left out" >&2
+  local package installed=""
+  if $sudo apt-get update -q >&2; then
+    for package in "$@"; do
+      if $sudo apt-get install -q -y --no-install-recommends "$package" >&2; then
+        installed=1
+        break
+      fi
+    done
+  fi
+  if [ -z "$installed" ]; then echo "$me: $program could not be installed; it is left out" >&2; fi
   if [ -n "$own_policy" ]; then $sudo rm -f "$policy"; fi
 }

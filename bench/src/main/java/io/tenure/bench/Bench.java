@@ -4,6 +4,7 @@ import io.tenure.bench.compare.CompareCommand;
 import io.tenure.bench.geo.GeoClientCommand;
 import io.tenure.bench.geo.GeoCommand;
 import io.tenure.bench.geo.GeoReportCommand;
+import io.tenure.bench.redis.CompareRedisCommand;
 import io.tenure.command.CommandProcess;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
             EchoCommand.class,
             DriveCommand.class,
             CompareCommand.class,
+            CompareRedisCommand.class,
             GeoCommand.class,
             GeoClientCommand.class,
             GeoReportCommand.class

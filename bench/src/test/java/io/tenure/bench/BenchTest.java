@@ -44,6 +44,9 @@ final class BenchTest {
                         + " negative",
                 "compare --settle -1           | compare: --seconds must be greater than 0, --warmup and --settle not"
                         + " negative",
+                "compare-redis --rounds 0      | compare-redis: --rounds must be at least 1",
+                "compare-redis --settle -1     | compare-redis: --seconds must be greater than 0, --warmup and --settle"
+                        + " not negative",
                 "benchmarks-compare a.json     | benchmarks-compare: Missing required parameter: 'AFTER.json'",
                 "benchmarks-compare no.json b   | benchmarks-compare: there is no file no.json",
                 "check-history                 | check-history: Missing required parameter: 'FILE'",

@@ -27,9 +27,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures Tenure and other systems side by side: three processes each, the same loads, the same durability,"
                     + " interleaved over rounds. Writes compare.md, compare.json and compare.png.",
-            "A system that can't be run is named with the reason, and the others go on."
+            "A system that can't be run is named with the reason, and the others go on.",
+            "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
 public final class CompareCommand implements Callable<Integer> {
+    /** Of the JVMs of a comparison, unless others are asked for. */
+    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC";
+
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
@@ -78,7 +82,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--jvm-options",
             paramLabel = "OPTIONS",
             description = "of all JVMs, nodes and clients (${DEFAULT-VALUE})")
-    private String jvmOptions = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC";
+    private String jvmOptions = JVM_OPTIONS;
 
     @Spec
     private CommandSpec spec;
@@ -143,11 +147,13 @@ public final class CompareCommand implements Callable<Integer> {
         System.out.println(page);
     }
 
-    private static void tell(String line) {
+    /** Tells of progress, with the time of day. */
+    public static void tell(String line) {
         System.err.println(LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + " " + line);
     }
 
-    private static void tidyUpQuietly(Path folder) {
+    /** For a shutdown hook: removes the folder of the nodes, or says that it could not. */
+    public static void tidyUpQuietly(Path folder) {
         try {
             Folders.remove(folder);
         } catch (IOException e) {

@@ -31,11 +31,11 @@ import org.HdrHistogram.Histogram;
  */
 public final class Driver {
     /** Keys that are written and read. */
-    static final int KEYS = 100_000;
+    public static final int KEYS = 100_000;
     /** Length of keys. */
-    static final int KEY_BYTES = 16;
+    public static final int KEY_BYTES = 16;
     /** Length of values. */
-    static final int VALUE_BYTES = 100;
+    public static final int VALUE_BYTES = 100;
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(60);

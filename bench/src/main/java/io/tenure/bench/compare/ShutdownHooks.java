@@ -1,11 +1,11 @@
 package io.tenure.bench.compare;
 
 /** What is to happen when this JVM ends before its work does. */
-final class ShutdownHooks {
+public final class ShutdownHooks {
     private ShutdownHooks() {}
 
     /** Takes one back, unless the JVM is ending already. */
-    static void remove(Thread hook) {
+    public static void remove(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

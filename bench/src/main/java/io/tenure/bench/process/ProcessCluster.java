@@ -97,6 +97,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
         lines.add("dataDir: '"
                 + surroundings.dataDir(id, plan.folder()).toString().replace("'", "''") + "'");
+        lines.addAll(surroundings.settings(id));
         lines.addAll(plan.settings());
         extraSettings = plan.settings().size();
         return lines;

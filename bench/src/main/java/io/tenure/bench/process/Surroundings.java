@@ -2,6 +2,7 @@ package io.tenure.bench.process;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** What lies between the nodes of a cluster, and under them. */
 public interface Surroundings {
@@ -25,5 +26,10 @@ public interface Surroundings {
      */
     default Path dataDir(int id, Path folder) {
         return folder;
+    }
+
+    /** Lines of YAML that one node has, and the others have not. */
+    default List<String> settings(int id) {
+        return List.of();
     }
 }
