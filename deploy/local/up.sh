@@ -12,7 +12,8 @@ usage() {
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--detach]
   --nodes N       how many nodes, 1 to 9 (default: 3)
   --data DIR      folder of the cluster (default: assignment, below the current folder)
-  --base-port P   node i takes port P+200+i for clients and P+100+i for peers (default: 7000)
+  --base-port P   node i takes port P+200+i for clients and P+100+i for peers (default: 7000); and, where they are free,
+                  P+260+i for Redis clients, P+270+i for those of Redis Cluster and P+280+i for HTTP
   --profile NAME  timing (default: lan)
   --detach        leave the nodes running and return; down.sh stops them
 Builds first if a jar is missing or older than its sources. All nodes together take up to a quarter of the machine's memory
@@ -108,7 +109,7 @@ build() {
   rm -f "$begun"
 }
 
-if outdated "$node_jar" protocol node || outdated "$kv_jar" protocol client; then
+if outdated "$node_jar" protocol client node || outdated "$kv_jar" protocol client; then
   if command -v mvn > /dev/null; then
     build
   elif [ -e "$node_jar" ] && [ -e "$kv_jar" ]; then
@@ -160,6 +161,8 @@ clusterId: local
 members:
 ${members}dataDir: "$quoted"
 profile: $profile
+redis: {port: $((base + 260 + $1)), clusterPort: $((base + 270 + $1)), optional: true}
+http: {port: $((base + 280 + $1)), optional: true}
 END
 }
 
@@ -286,6 +289,24 @@ until healthy && table="$(status)"; do
 done
 check_alive
 say "$table"
+
+# By what the nodes have said, not by trying ports: one that answers may be another program's, and settings may be their user's own.
+listener() { # SETTING: HOST:PORT of the first node that has it on
+  for id in "${ids[@]}"; do
+    sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"
+  done | sed -n 1p
+}
+
+for id in "${ids[@]}"; do
+  sed -n "s/^[^ ]* WARN .*OptionalPorts: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
+done
+address="$(listener redis.port)"
+if [ -n "$address" ]; then
+  host="-h ${address%:*} "
+  say "With Redis clients:  redis-cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
+fi
+address="$(listener http.port)"
+if [ -n "$address" ]; then say "Over HTTP:           curl $address/keys/name1"; fi
 
 if [ "$detach" = yes ]; then
   settled=yes

@@ -92,6 +92,15 @@ final class UpScriptTest {
         assertThat(scratch.resolve("builds")).content().hasLineCount(1);
     }
 
+    @Test
+    void aNodeIsOutdatedBySourcesOfTheClient() throws Exception {
+        Path source = Files.writeString(tree.resolve("client/src/main/Source.java"), "");
+        Instant now = Instant.now();
+        Files.setLastModifiedTime(source, FileTime.from(now.plusSeconds(10)));
+        Files.setLastModifiedTime(tree.resolve("client/target/kv.jar"), FileTime.from(now.plusSeconds(20)));
+        assertThat(up("").output()).contains("Building");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "members.txt, 'members 0 1 2', 5, 3",
@@ -156,6 +165,10 @@ final class UpScriptTest {
         assertThat(up("--nodes 1").output()).doesNotContain("old one");
 
         String written = Files.readString(settings);
+        assertThat(written)
+                .contains(
+                        "redis: {port: %d, clusterPort: %d, optional: true}".formatted(basePort + 260, basePort + 270),
+                        "http: {port: %d, optional: true}".formatted(basePort + 280));
         Files.writeString(settings, written + "logLevel: debug\n");
         assertThat(up("--nodes 1").output()).contains("the old one is " + settings + ".old-1");
         assertThat(scratch.resolve("data/node0.yaml.old-1")).content().endsWith("logLevel: debug\n");
@@ -178,7 +191,11 @@ final class UpScriptTest {
         provide("java", """
                 case "$*" in
                   *-version) ;;
-                  *node.jar*) echo > SCRATCH/started; exec -a "java ${*: -4}" sleep 60 ;;
+                  *node.jar*)
+                    echo 'T WARN  [t] OptionalPorts: no port 1; this node runs without that listener (redis.port)'
+                    echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:2 (redis.clusterPort)'
+                    echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:3 (http.port)'
+                    echo > SCRATCH/started; exec -a "java ${*: -4}" sleep 60 ;;
                   *json*) echo '"role":"LEADER"' ;;
                   *status) if [ -e SCRATCH/asked ]; then echo TABLE; else echo > SCRATCH/asked; exit 1; fi ;;
                 esac
@@ -191,6 +208,10 @@ final class UpScriptTest {
             Path pid = scratch.resolve("data/node_0.pid");
             if (exitCode == 0) {
                 assertThat(ended.output()).contains("TABLE", "Running in the background");
+                assertThat(ended.output())
+                        .as("of listeners that are off, and on")
+                        .contains("up.sh: warning: node 0: no port 1;", "curl 127.0.0.1:3/keys/name1")
+                        .doesNotContain("redis-cli");
                 assertThat(isAlive(pid)).isTrue();
                 Shell down = bash("deploy/local/down.sh --data " + scratch.resolve("data"));
                 assertThat(down.output()).contains("node 0 stopped");
