@@ -1,7 +1,7 @@
 # Three nodes on one machine. Build the jars first (mvn package -DskipTests), then
-#   docker compose -f deploy/docker/compose.yaml up --build --detach
+#   docker compose -f deploy/docker/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/compose.yaml exec node0 kv --cluster node0:7200,node1:7200,node2:7200 status
-# No port is published, as neither is encrypted: clients join the network `tenure`.
+# No port is published, as none is encrypted: clients join the network `tenure`, and so does Prometheus, for node0:7280 and the others.
 
 services:
   node0:
@@ -16,6 +16,13 @@ services:
     volumes:
       - ./node0.yaml:/etc/tenure/node.yaml:ro
       - data0:/var/lib/tenure
+    # /livez, not /readyz: a node that has lost its majority is none the better for a restart.
+    healthcheck: &livez
+      test: ["CMD", "bash", "-c", "exec 3<> /dev/tcp/127.0.0.1/7280 && printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$$code\" = 200 ]"]
+      interval: 5s
+      timeout: 2s
+      start_period: 30s
+      retries: 3
     restart: unless-stopped
     # The node itself gives up after 10 s.
     stop_grace_period: 30s
@@ -31,6 +38,7 @@ services:
     volumes:
       - ./node1.yaml:/etc/tenure/node.yaml:ro
       - data1:/var/lib/tenure
+    healthcheck: *livez
     restart: unless-stopped
     stop_grace_period: 30s
     cap_drop: [ALL]
@@ -45,6 +53,7 @@ services:
     volumes:
       - ./node2.yaml:/etc/tenure/node.yaml:ro
       - data2:/var/lib/tenure
+    healthcheck: *livez
     restart: unless-stopped
     stop_grace_period: 30s
     cap_drop: [ALL]

@@ -9,3 +9,5 @@ members:
 bindAddress: 0.0.0.0
 dataDir: /var/lib/tenure
 profile: lan
+# For the health check, and for Prometheus in the same network. Like the port of clients, it lets whoever reaches it write.
+http: {port: 7280, bindAddress: 0.0.0.0}

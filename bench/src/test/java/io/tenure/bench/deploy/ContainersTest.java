@@ -2,15 +2,22 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
 import io.tenure.node.settings.Settings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -38,6 +45,10 @@ final class ContainersTest {
             assertThat(settings.nodeId()).isEqualTo(id);
             assertThat(settings.dataDir()).isEqualTo("/var/lib/tenure");
             assertThat(settings.clientBind()).hasToString("0.0.0.0:7200");
+            assertThat(settings.http().bind().orElseThrow()).hasToString("0.0.0.0:7280");
+            assertThat(service.get("healthcheck"))
+                    .isNotNull()
+                    .isEqualTo(group(services.get("node0")).get("healthcheck"));
             assertThat(settings.members())
                     .as("known by the names of their services")
                     .extracting(member ->
@@ -78,6 +89,57 @@ final class ContainersTest {
         assertThat(Files.readAllLines(FOLDER.resolve("Dockerfile.dockerignore")))
                 .as("what is sent to the builder")
                 .containsExactly("*", "!node/target/node.jar", "!client/target/kv.jar");
+    }
+
+    /** Run as they stand but for their ports, against a stand-in for a node. */
+    @Test
+    void healthChecksAskLivez(@TempDir Path scratch) throws Exception {
+        Load yaml = new Load(LoadSettings.builder().build());
+        String line = Files.readAllLines(FOLDER.resolve("Dockerfile")).stream()
+                .filter(each -> each.startsWith("HEALTHCHECK "))
+                .findFirst()
+                .orElseThrow();
+        String ofImage = last(yaml.loadFromString(line.substring(line.indexOf("CMD [") + "CMD ".length())));
+        Map<String, Object> compose = group(yaml.loadFromString(Files.readString(FOLDER.resolve("compose.yaml"))));
+        Map<String, Object> node = group(group(compose.get("services")).get("node0"));
+        String ofCompose = last(group(node.get("healthcheck")).get("test")).replace("$$", "$");
+
+        AtomicInteger status = new AtomicInteger();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/livez", exchange -> {
+            exchange.sendResponseHeaders(status.get(), -1);
+            exchange.close();
+        });
+        server.start();
+        try (Socket unheard = new Socket()) {
+            unheard.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            int open = server.getAddress().getPort();
+            int closed = unheard.getLocalPort();
+            for (String check : List.of(ofImage, ofCompose)) {
+                status.set(200);
+                assertThat(exitCode(scratch, check, open, closed)).as(check).isZero();
+                status.set(503);
+                assertThat(exitCode(scratch, check, open, open)).as(check).isOne();
+                assertThat(exitCode(scratch, check, closed, closed)).as(check).isOne();
+            }
+            assertThat(exitCode(scratch, ofImage, closed, open))
+                    .as("of a node without HTTP")
+                    .isZero();
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static int exitCode(Path scratch, String check, int httpPort, int clientPort) throws Exception {
+        String line = check.replace("/7280", "/$1").replace("/7200", "/$2");
+        List<String> command =
+                List.of("bash", "-c", line, "check", Integer.toString(httpPort), Integer.toString(clientPort));
+        return Shell.run(scratch, scratch.resolve("out"), command).exitCode();
+    }
+
+    private static String last(Object words) {
+        List<?> list = (List<?>) words;
+        return list.get(list.size() - 1).toString();
     }
 
     @SuppressWarnings("unchecked")

@@ -5,27 +5,25 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The unit that runs a node. */
 final class SystemdUnitTest {
     private static final Path UNIT = Readme.ROOT.resolve("deploy/systemd/tenure@.service");
+    private static final Path LIVEZ = UNIT.resolveSibling("tenure-livez@.service");
 
     @TempDir
     Path scratch;
 
     @Test
     void systemdHasNothingToSayAgainstIt() throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "systemd-analyze"))),
-                "no systemd-analyze on this machine");
+        assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
         Shell verified = verify(Files.readString(UNIT));
         assertThat(verified.exitCode()).as(verified.output()).isZero();
         assertThat(verified.output()).isEmpty();
@@ -56,8 +54,33 @@ final class SystemdUnitTest {
         assertThat(seconds).isLessThan(Integer.parseInt(setting("TimeoutStopSec")));
     }
 
+    @Test
+    void systemdHasNothingToSayAgainstTheHealthCheck() throws Exception {
+        assumeTrue(Shell.has("systemd-analyze"), "no systemd-analyze on this machine");
+        String timer = LIVEZ.resolveSibling("tenure-livez@.timer").toString();
+        assertThat(Shell.run(
+                        scratch, scratch.resolve("out"), List.of("systemd-analyze", "verify", LIVEZ.toString(), timer)))
+                .isEqualTo(new Shell(0, ""));
+    }
+
+    /** With the exit codes of curl, one after the other: 7 is a closed port, 22 an error, 28 no answer. */
+    @ParameterizedTest
+    @CsvSource({"0, ''", "7, ''", "28 22 0, ''", "28 28 7, ''", "28 22 28, try-restart tenure@%i"})
+    void onlyANodeThatKeepsFailingIsRestarted(String codes, String done) throws Exception {
+        String line = setting(LIVEZ, "ExecStart").replace("$$", "$");
+        String standIns = "TENURE_HTTP=node; codes=(" + codes
+                + "); curl() { return ${codes[asked++]}; }; sleep() { :; };" + " systemctl() { echo $*; }; ";
+        assertThat(run(standIns + line.substring(line.indexOf('\'') + 1, line.lastIndexOf('\'')))
+                        .strip())
+                .isEqualTo(done);
+    }
+
     private static String setting(String key) throws Exception {
-        return Files.readAllLines(UNIT).stream()
+        return setting(UNIT, key);
+    }
+
+    private static String setting(Path unit, String key) throws Exception {
+        return Files.readAllLines(unit).stream()
                 .filter(line -> line.startsWith(key + "="))
                 .map(line -> line.substring(key.length() + 1))
                 .findFirst()

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * What a command printed, errors included, and its exit code.
@@ -16,6 +17,12 @@ import java.util.concurrent.TimeUnit;
  */
 public record Shell(int exitCode, String output) {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** Whether this machine has the program. */
+    public static boolean has(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
 
     /**
      * Runs it to its end, with the Java that runs this test.
