@@ -1,0 +1,241 @@
+#!/usr/bin/env bash
+# Has a real Prometheus fire each alert of deploy/monitoring/alerts.yaml, by breaking what it watches in a cluster of its own; then asks
+# it each query of the dashboard. Takes about three minutes.
+#
+#   bench/alerts.sh [--base-port P]
+#
+# Node i takes the ports P+100+i, P+200+i and P+280+i, Prometheus P+290, all on loopback (default: 7600). Needs prometheus, promtool,
+# curl, jq, and the jars (mvn package -DskipTests). Exit code 1 if an alert does not fire or a query has no data, 2 if it could not run.
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+rules="$root/deploy/monitoring/alerts.yaml"
+dashboard="$root/deploy/monitoring/dashboard.json"
+patience_seconds=180
+
+fail() { # EXIT_CODE TEXT
+  printf 'alerts.sh: %s\n' "$2" >&2
+  exit "$1"
+}
+
+base=7600
+case "$#:${1:-}" in
+  0:) ;;
+  2:--base-port) base="$2" ;;
+  1:-h | 1:--help)
+    sed -n '2,/^set /s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+    exit 0
+    ;;
+  *) fail 2 "usage: alerts.sh [--base-port P]" ;;
+esac
+if ! [[ "$base" =~ ^[1-9][0-9]{3,4}$ ]] || [ "$base" -lt 1024 ] || [ "$base" -gt 65000 ]; then
+  fail 2 "--base-port must be a number from 1024 to 65000, not '$base'"
+fi
+
+java=java
+if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
+for program in "$java" prometheus promtool curl jq; do
+  command -v "$program" > /dev/null || fail 2 "no $program found"
+done
+for jar in node/target/node.jar client/target/kv.jar; do
+  [ -e "$root/$jar" ] || fail 2 "no $jar; build it with: mvn package -DskipTests"
+done
+for offset in 100 101 102 200 201 202 280 281 282 290; do
+  if (exec 3<> "/dev/tcp/127.0.0.1/$((base + offset))") 2> /dev/null; then
+    fail 2 "port $((base + offset)) is in use; choose others with --base-port"
+  fi
+done
+promtool check rules "$rules" > /dev/null || fail 1 "promtool refuses $rules"
+
+# ---------------------------------------------------------------------------------------------- processes
+
+work="$(mktemp -d "${TMPDIR:-/tmp}/tenure-alerts.XXXXXX")"
+pids=() # of the nodes by their ids, then of Prometheus
+
+end() { # PLACE_IN_PIDS
+  kill -KILL "${pids[$1]}" 2> /dev/null || true
+  wait "${pids[$1]}" 2> /dev/null || true
+  unset "pids[$1]"
+}
+
+leave() { # EXIT_CODE
+  trap '' INT TERM HUP
+  trap - EXIT
+  set +e
+  if [ "$1" -ne 0 ]; then tail -n 8 "$work"/*.out >&2; fi
+  for place in "${!pids[@]}"; do end "$place"; done
+  rm -rf "$work"
+  exit "$1"
+}
+trap 'leave $?' EXIT
+trap 'leave 2' INT TERM HUP
+
+await() { # EXIT_CODE WHAT_IF_NOT COMMAND...
+  local deadline=$((SECONDS + patience_seconds))
+  until "${@:3}"; do
+    [ "$SECONDS" -lt "$deadline" ] || fail "$1" "$2 after $patience_seconds s"
+    sleep 0.5
+  done
+}
+
+ask() { curl --silent --noproxy '*' --max-time 20 "$@"; }
+http() { printf '127.0.0.1:%s' $((base + 280 + $1)); }
+answers() { ask --fail --output /dev/null "$1"; }
+prometheus="127.0.0.1:$((base + 290))"
+jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m)
+
+# Timing for regions, so that a busy machine fires nothing by itself. The heap has room for 16 MiB of data, and the disk of node 2 for less.
+start_node() { # ID
+  local id
+  {
+    printf 'nodeId: %s\nclusterId: alerts\nprofile: geo\ndataDir: data\nmembers:\n' "$1"
+    for id in 0 1 2; do
+      printf '  - {id: %s, peer: "127.0.0.1:%s", client: "127.0.0.1:%s"}\n' "$id" $((base + 100 + id)) $((base + 200 + id))
+    done
+    printf 'http: {port: %s}\nscrub: {everyMillis: 3000}\n' $((base + 280 + $1))
+    if [ "$1" -eq 2 ]; then printf 'limits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB}\n'; fi
+  } > "$work/node$1.yaml"
+  (cd "$work" && exec "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" --conf "node$1.yaml") < /dev/null > "$work/node$1.out" 2>&1 &
+  pids[$1]=$!
+}
+
+start_prometheus() {
+  sed -E -e 's/^( *for:) .*/\1 2s/' -e 's/\[[0-9]+[mh]\]/[20s]/g' -e 's/offset [0-9]+m/offset 5s/' -e 's/[0-9]+ \* 3600/60/' \
+    -e '/fsync_duration/s/> [0-9.]+$/> 0.00001/' "$rules" > "$work/alerts.yaml"
+  cat > "$work/prometheus.yaml" << END
+global: {scrape_interval: 1s, evaluation_interval: 1s}
+rule_files: [alerts.yaml]
+scrape_configs:
+  - job_name: tenure
+    static_configs:
+      - targets: ["$(http 0)", "$(http 1)", "$(http 2)"]
+END
+  prometheus --config.file="$work/prometheus.yaml" --storage.tsdb.path="$work/tsdb" --web.listen-address="$prometheus" \
+    --log.level=warn < /dev/null > "$work/prometheus.out" 2>&1 &
+  pids[3]=$!
+}
+
+# ---------------------------------------------------------------------------------------------- alerts
+
+count() { ask --fail "$prometheus/api/v1/query" --data-urlencode "query=$1" | jq '.data.result | length'; } # QUERY: its series
+has() { [[ "$(count "$1")" = [1-9]* ]]; }
+is_quiet() { [ "$(count "ALERTS{alertname=\"$1\"}")" = 0 ]; }
+is_firing() { has "ALERTS{alertname=\"$1\",alertstate=\"firing\"}"; }
+
+fired=" "
+due=()
+
+# Whether all that are due have fired; if not, does the fault once more.
+have_fired() { # HOW COMMAND...
+  local alert left=()
+  for alert in "${due[@]}"; do
+    if is_firing "$alert"; then
+      printf '%4s s  %-34s %s\n' "$SECONDS" "$alert" "$1"
+      fired="$fired$alert "
+    else
+      left+=("$alert")
+    fi
+  done
+  [ "${#left[@]}" -gt 0 ] || return 0
+  due=("${left[@]}")
+  "${@:2}" || true
+  return 1
+}
+
+# The alerts must be quiet before the fault, and fire while it is repeated.
+fire() { # "ALERT..." HOW COMMAND...
+  local alert
+  read -r -a due <<< "$1"
+  for alert in "${due[@]}"; do await 1 "$alert is not quiet without its fault" is_quiet "$alert"; done
+  "${@:3}" || true
+  await 1 "not all of $1 have fired" have_fired "${@:2}"
+}
+
+# ---------------------------------------------------------------------------------------------- faults
+
+leader() {
+  local id
+  for id in 0 1 2; do
+    if answers "$(http "$id")/leader"; then
+      printf '%s' "$id"
+      return 0
+    fi
+  done
+  return 1
+}
+
+write_and_read() {
+  ask --request PUT --data Sam "$(http 0)/keys/name[1-5]" > /dev/null
+  ask "$(http 1)/keys/name[1-5]" > /dev/null
+}
+
+transfer() {
+  printf 'transfer %s\n' 1 2 0 1 2 0 | "$java" "${jvm[@]}" -jar "$root/client/target/kv.jar" \
+    --cluster "127.0.0.1:$((base + 200)),127.0.0.1:$((base + 201)),127.0.0.1:$((base + 202))" shell > /dev/null 2>&1
+}
+
+# For less than a lease. A follower would not notice: it has no timer that is due so soon.
+pause_leader() {
+  local leads
+  leads="$(leader)" || return 0
+  kill -STOP "${pids[leads]}"
+  sleep 0.6
+  kill -CONT "${pids[leads]}"
+}
+
+# For longer than a lease.
+pause_followers() {
+  local id leads followers=()
+  leads="$(leader)" || return 0
+  for id in 0 1 2; do
+    if [ "$id" != "$leads" ]; then followers+=("${pids[id]}"); fi
+  done
+  kill -STOP "${followers[@]}"
+  sleep 1.3
+  kill -CONT "${followers[@]}"
+  sleep 0.5
+}
+
+batch=0
+add_data() { # VALUES, of 64 KiB
+  batch=$((batch + 1))
+  ask --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
+}
+
+kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
+damage() { printf XXXX | dd of="$work/data/logs_node_$1/logs.txt" bs=1 seek=100 conv=notrunc 2> /dev/null; }
+
+# ---------------------------------------------------------------------------------------------- the run
+
+head -c 65536 /dev/zero | tr '\0' v > "$work/value"
+for id in 0 1 2; do start_node "$id"; done
+for id in 0 1 2; do await 2 "node $id is not ready" answers "$(http "$id")/readyz"; done
+start_prometheus
+await 2 "Prometheus does not see three nodes" has 'sum(tenure_server_has_leader) == 3'
+begun="$(date +%s)"
+echo "The rules pass promtool. Shortened here: for to 2 s, ranges to 20 s, the offset to 5 s, the forecast to 60 s."
+
+fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no disk is made slow here" write_and_read
+fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
+fire TenureLongPauses "SIGSTOP of the leader for 0.6 s, again and again" pause_leader
+fire "TenureLeaseGaps TenureMemberCommunicationSlow" "SIGSTOP of both followers for 1.3 s, again and again" pause_followers
+fire "TenureExcessiveDatabaseGrowth TenureDatabaseQuotaLowSpace TenureHighNumberOfFailedProposals TenureDiskFull TenureMemberBehind" \
+  "values of 64 KiB into heaps of 64 MiB; node 2 has a limits.dataBytesMax of 8 MiB" add_data 16
+await 2 "no leader" leader > /dev/null
+fire "TenureMembersDown TenurePeerUnreachable" "kill -9 of node 2" kill_node 2
+fire "TenureInsufficientMembers TenureNoLeader" "kill -9 of node 1, too" kill_node 1
+fire TenureRepairing "four bytes of logs.txt overwritten under node 0, which has nobody to mend them from" damage 0
+
+while read -r alert; do
+  [[ "$fired" = *" $alert "* ]] || fail 1 "this script has no fault for $alert"
+done < <(sed -n 's/^ *- alert: //p' "$rules")
+
+queries=0
+while read -r query; do
+  query="${query//\$job/tenure}"
+  ask --fail "$prometheus/api/v1/query_range" --data-urlencode "query=${query//\$__rate_interval/20s}" \
+    --data "start=$begun&end=$(date +%s)&step=5" | jq -e 'any(.data.result[].values[]; .[1] != "NaN")' > /dev/null \
+    || fail 1 "no data for the dashboard's query $query"
+  queries=$((queries + 1))
+done < <(jq -r '.panels[].targets[].expr' "$dashboard")
+[ "$queries" -gt 0 ] || fail 1 "no queries in $dashboard"
+echo "All $(($(wc -w <<< "$fired"))) alerts have fired, and all $queries queries of the dashboard have data."

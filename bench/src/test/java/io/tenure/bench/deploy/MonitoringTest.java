@@ -1,0 +1,45 @@
+package io.tenure.bench.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What can be known of alert rules and dashboard without a cluster. ReadmeIT sees that their metrics are served. */
+final class MonitoringTest {
+    private static final Path FOLDER = Readme.ROOT.resolve("deploy/monitoring");
+
+    @Test
+    void promtoolTakesTheRules(@TempDir Path scratch) throws Exception {
+        assumeTrue(Shell.has("promtool"), "no promtool on this machine");
+        Shell checked = Shell.run(FOLDER, scratch.resolve("out"), List.of("promtool", "check", "rules", "alerts.yaml"));
+        assertThat(checked.exitCode()).as(checked.output()).isZero();
+    }
+
+    @Test
+    void theScriptHasAFaultForEachAlert() throws Exception {
+        assertThat(Files.readString(Readme.ROOT.resolve("bench/alerts.sh")))
+                .contains(Pattern.compile("- alert: (\\w+)")
+                        .matcher(Files.readString(FOLDER.resolve("alerts.yaml")))
+                        .results()
+                        .map(match -> match.group(1))
+                        .toList());
+    }
+
+    @Test
+    void eachQueryOfTheDashboardIsAboutTheChosenCluster() throws Exception {
+        assertThat(new ObjectMapper()
+                        .readTree(FOLDER.resolve("dashboard.json").toFile())
+                        .findValuesAsText("expr"))
+                .isNotEmpty()
+                .allMatch(query -> query.contains("job=\"$job\""));
+    }
+}
