@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /** Whether command lines name files and options that exist. Asks each Java program for its help, once. */
 final class CommandLines {
     /** Programs that are not ours. */
-    private static final Set<String> FOREIGN = Set.of("cd", "git", "mvn", "grep", "cmp", "awk", "tail");
+    private static final Set<String> FOREIGN =
+            Set.of("cd", "git", "mvn", "grep", "cmp", "awk", "tail", "curl", "redis-cli");
 
     /** Folders that exist once a cluster has run. */
     private static final String DATA = "assignment/";

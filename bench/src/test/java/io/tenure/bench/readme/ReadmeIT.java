@@ -1,16 +1,24 @@
 package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The quick start of README.md, run as it stands; and that every other command on any page exists. */
 final class ReadmeIT {
-    private static final List<Integer> PORTS = List.of(7100, 7101, 7102, 7200, 7201, 7202);
+    private static final List<Integer> PORTS = List.of(7100, 7101, 7102, 7200, 7201, 7202, 7260, 7271, 7280);
+    private static final int NODES = 3;
+
+    /** Of node 1 for Redis Cluster, which the quick start does without: this test takes it. */
+    private static final int TAKEN_PORT = 7271;
+
     private static final List<String> PARTS = List.of(
             "pom.xml",
             "deploy",
@@ -30,6 +43,8 @@ final class ReadmeIT {
             "client/pom.xml",
             "client/src/main",
             "client/target/kv.jar");
+
+    private static final Pattern METRIC = Pattern.compile("\\b(?:tenure|process)_\\w+");
 
     @TempDir
     Path scratch;
@@ -48,9 +63,17 @@ final class ReadmeIT {
             assertThat(PORTS.stream().filter(ReadmeIT::isTaken))
                     .as("ports in use by another program; the quick start needs all of %s", PORTS)
                     .isEmpty();
-            try {
+            try (ServerSocket taken = new ServerSocket(TAKEN_PORT, 1, InetAddress.getLoopbackAddress())) {
                 Shell shell = Shell.run(copy, scratch.resolve("out"), List.of("bash", "-e", "-c", script));
                 checkQuickStart(shell);
+                assertThat(shell.output())
+                        .containsPattern("up.sh: warning: node 1: .*" + taken.getLocalPort() + ".*redis.clusterPort")
+                        .contains("redis-cli -p 7260 set name1 Sam", "curl 127.0.0.1:7280/keys/name1");
+                checkOtherClients();
+                checkMetricsAreServed();
+                assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
+                                .output())
+                        .contains("node 0 stopped", "node 1 stopped", "node 2 stopped");
             } finally {
                 if (Files.exists(copy.resolve("assignment"))) {
                     Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"));
@@ -60,6 +83,47 @@ final class ReadmeIT {
                     .as("still listening after down.sh")
                     .isEmpty();
         }
+        assumeTrue(
+                Shell.has("redis-cli") && Shell.has("curl"),
+                "no redis-cli or no curl on this machine; all other lines have run");
+    }
+
+    private void checkOtherClients() throws Exception {
+        List<String> lines = Readme.read()
+                .blockAfter("<!-- other clients: run by the same test -->", "sh")
+                .lines()
+                .toList();
+        List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace");
+        assertThat(lines).hasSameSizeAs(answers);
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            if (Shell.has(line.substring(0, line.indexOf(' ')))) {
+                Shell shell = Shell.run(
+                        scratch, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-c", line));
+                assertThat(shell.output()).as(line).contains(answers.get(i));
+                assertThat(shell.exitCode()).as(line).isZero();
+            }
+        }
+    }
+
+    /** Here, as a cluster is up; bench/alerts.sh shows that the alerts fire. */
+    private static void checkMetricsAreServed() throws IOException {
+        List<String> served;
+        try (InputStream metrics =
+                URI.create("http://127.0.0.1:7280/metrics").toURL().openStream()) {
+            served = new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.replaceFirst("[{ ].*", ""))
+                    .toList();
+        }
+        for (String file : List.of("alerts.yaml", "dashboard.json")) {
+            String text =
+                    Files.readString(Readme.ROOT.resolve("deploy/monitoring").resolve(file));
+            assertThat(METRIC.matcher(text).results().map(MatchResult::group))
+                    .as("the metrics that %s names", file)
+                    .isNotEmpty()
+                    .isSubsetOf(served);
+        }
     }
 
     private static void checkQuickStart(Shell shell) {
@@ -67,12 +131,11 @@ final class ReadmeIT {
         assertThat(shell.exitCode()).as(said).isZero();
         assertThat(said).doesNotContain("Building").contains("LEADER");
         assertThat(said.lines()).as("of: get name1").contains("Sam");
-        IntStream.range(0, PORTS.size() / 2).forEach(id -> {
+        IntStream.range(0, NODES).forEach(id -> {
             assertThat(said.lines().filter(line -> line.startsWith("assignment/logs_node_" + id + "/logs.txt:")))
                     .extracting(line -> line.substring(line.indexOf(':') + 1).replaceFirst(" \\d+$", " <term>"))
                     .containsExactly(
                             "SET name1 Sam <term>", "SET name2 Drake <term>", "SET name3 Aujla\\sSingh <term>");
-            assertThat(said).contains("node " + id + " stopped");
         });
     }
 
