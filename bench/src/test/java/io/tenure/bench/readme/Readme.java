@@ -17,8 +17,10 @@ public record Readme(List<String> lines) {
             "README.md",
             "docs/clients.md",
             "docs/commands.md",
+            "docs/http.md",
             "docs/measurements.md",
             "docs/operations.md",
+            "docs/redis.md",
             "docs/regions.md",
             "deploy/gcp/README.md");
 
