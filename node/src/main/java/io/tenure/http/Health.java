@@ -77,9 +77,7 @@ final class Health {
     }
 
     String notServing() {
-        return observed.isRepairing()
-                ? "the node repairs its files"
-                : "the node starts or stops; its log says more";
+        return observed.isRepairing() ? "the node repairs its files" : "the node starts or stops; its log says more";
     }
 
     private CompletableFuture<String> ofServing(Function<Serving, CompletableFuture<String>> check) {

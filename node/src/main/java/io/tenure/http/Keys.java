@@ -1,6 +1,7 @@
 package io.tenure.http;
 
 import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.Result;
@@ -27,7 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import io.netty.handler.codec.http.HttpHeaderNames;
 
 /** {@code /keys}: one key read, written or deleted, or a page of many. All is linearizable, on any node. */
 final class Keys {
@@ -77,7 +77,8 @@ final class Keys {
     static CompletableFuture<Response> put(Serving node, Request request, ByteString key, Executor here) {
         request.allow("ttlMillis");
         if (request.headers().contains(HttpHeaderNames.CONTENT_RANGE)) {
-            throw HttpException.badRequest("Content-Range is refused, as the part would replace the value; send all of it");
+            throw HttpException.badRequest(
+                    "Content-Range is refused, as the part would replace the value; send all of it");
         }
         KeyStep.Builder step =
                 KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(request.body());

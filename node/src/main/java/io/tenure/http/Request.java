@@ -109,8 +109,8 @@ record Request(
                 .filter(end -> !span.hasEnd() || order.compare(end, span.getEnd()) < 0)
                 .forEach(span::setEnd);
         if (span.hasEnd() && order.compare(span.getStart(), span.getEnd()) > 0) {
-            throw HttpException.badRequest(
-                    "no key fits all of " + String.join(", ", parameters.keySet()) + "; the lower key is the start, also in reverse");
+            throw HttpException.badRequest("no key fits all of " + String.join(", ", parameters.keySet())
+                    + "; the lower key is the start, also in reverse");
         }
         String wrong = Limits.tooLong(
                 "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);

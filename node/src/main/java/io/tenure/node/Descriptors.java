@@ -36,7 +36,9 @@ final class Descriptors {
                     "limits.connectionsMax is {}, but this process may have only {} files and connections open (ulimit -n, or"
                             + " LimitNOFILE of its unit): it takes {} connections of clients{}",
                     wanted,
-                    unix.getMaxFileDescriptorCount(), most, listeners == 1 ? "" : " at each of its " + listeners + " listeners");
+                    unix.getMaxFileDescriptorCount(),
+                    most,
+                    listeners == 1 ? "" : " at each of its " + listeners + " listeners");
         }
         return Math.toIntExact(most);
     }

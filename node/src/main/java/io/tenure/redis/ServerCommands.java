@@ -115,7 +115,11 @@ final class ServerCommands {
                         "maxmemory:" + memory.dataBytesMax(),
                         "maxmemory_policy:noeviction"));
         sections.put("Persistence", List.of("loading:0", "aof_enabled:1"));
-        sections.put("Stats", List.of("total_connections_received:" + port.connectionsTaken(), "total_commands_processed:" + port.commandsRead()));
+        sections.put(
+                "Stats",
+                List.of(
+                        "total_connections_received:" + port.connectionsTaken(),
+                        "total_commands_processed:" + port.commandsRead()));
         sections.put("Replication", replication(port));
         sections.put("Cluster", List.of("cluster_enabled:" + (port.isCluster() ? 1 : 0)));
         sections.put(

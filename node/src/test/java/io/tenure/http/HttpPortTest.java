@@ -172,7 +172,8 @@ final class HttpPortTest {
         assertThat(ask("PUT", "/keys/large", "v".repeat(1 << 20)))
                 .startsWith("413 ")
                 .contains("65536");
-        assertThat(ask("PUT", "/keys/part", "v", "Content-Range", "bytes 3-3/4")).startsWith("400 ");
+        assertThat(ask("PUT", "/keys/part", "v", "Content-Range", "bytes 3-3/4"))
+                .startsWith("400 ");
         assertThat(ask("POST", "/keys/a", "")).startsWith("405 ");
         assertThat(ask("GET", "/healthz", "")).startsWith("404 ").contains("/readyz");
         assertThat(raw("GET /keys/100% HTTP/1.1\r\n\r\n"))
