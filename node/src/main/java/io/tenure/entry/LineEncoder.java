@@ -16,6 +16,7 @@ public final class LineEncoder {
     private static final int COUNT_INITIAL = 256;
 
     private final GrowingBytes text;
+    private final SmallWrites escapes;
     private byte[] scratch = new byte[BYTES_INITIAL];
     private long[] terms = new long[COUNT_INITIAL];
     private byte[] tags = new byte[COUNT_INITIAL * TaggedLines.TAG_BYTES];
@@ -24,6 +25,7 @@ public final class LineEncoder {
     /** Makes an encoder with an empty batch. */
     public LineEncoder() {
         text = GrowingBytes.allocate(BYTES_INITIAL);
+        escapes = new SmallWrites(text);
     }
 
     /** A NO-OP that opens {@code term}. */
@@ -202,12 +204,17 @@ public final class LineEncoder {
             text.write((byte) '\\').write((byte) 'e');
             return;
         }
+        int plainEnd = LineFormat.endOfPlain(source, start, end);
+        if (plainEnd == end) {
+            text.write(source, start, end - start);
+            return;
+        }
         int copied = start;
-        for (int at = LineFormat.endOfPlain(source, start, end); at < end; ) {
+        for (int at = plainEnd; at < end; ) {
             int codePoint = LineFormat.codePointAt(source, at, end);
             if (codePoint == LineFormat.INVALID && takesAnyBytes) {
-                text.write(source, copied, at - copied);
-                text.write((byte) '\\')
+                escapes.write(source, copied, at - copied);
+                escapes.write((byte) '\\')
                         .write((byte) 'x')
                         .write(LineFormat.HEX[(source[at] >> 4) & 0xf])
                         .write(LineFormat.HEX[source[at] & 0xf]);
@@ -216,29 +223,31 @@ public final class LineEncoder {
                 continue;
             }
             if (codePoint == LineFormat.INVALID) {
+                escapes.flush();
                 throw new IllegalArgumentException("byte " + (at - start) + " starts no well-formed UTF-8");
             }
             int next = at + LineFormat.utf8Length(codePoint);
             char letter = LineFormat.escapeLetter(codePoint);
             if (letter != 0 || LineFormat.needsHex(codePoint)) {
-                text.write(source, copied, at - copied);
+                escapes.write(source, copied, at - copied);
                 copied = next;
                 appendEscape(codePoint, letter);
             }
             at = LineFormat.endOfPlain(source, next, end);
         }
-        text.write(source, copied, end - copied);
+        escapes.write(source, copied, end - copied);
+        escapes.flush();
     }
 
     private void appendEscape(int codePoint, char letter) {
-        text.write((byte) '\\');
+        escapes.write((byte) '\\');
         if (letter != 0) {
-            text.write((byte) letter);
+            escapes.write((byte) letter);
             return;
         }
-        text.write((byte) 'u');
+        escapes.write((byte) 'u');
         for (int shift = 12; shift >= 0; shift -= 4) {
-            text.write(LineFormat.HEX[codePoint >> shift & 0xf]);
+            escapes.write(LineFormat.HEX[codePoint >> shift & 0xf]);
         }
     }
 }

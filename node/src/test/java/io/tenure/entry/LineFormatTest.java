@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Random;
 
 /** The text of an entry: any string goes there and back, and there is one text only. */
 final class LineFormatTest {
@@ -168,6 +169,22 @@ final class LineFormatTest {
 
     private static boolean isEnd(byte unit) {
         return unit == '\n' || unit == 0;
+    }
+
+    @Test
+    void aLongValueOfAnyBytesGoesThereAndBack() {
+        byte[] bytes = new byte[20_000];
+        new Random(1).nextBytes(bytes);
+        Arrays.fill(bytes, 5_000, 7_000, (byte) 'a');
+        byte[] keyValue = KeyValue.copyOf(bytes, 0, 1, bytes.length - 1);
+        LineEncoder ofBytes = new LineEncoder();
+        ofBytes.append(List.of(new Change(Operation.SET, keyValue)), 1, 1, 1);
+        Entry entry = ofBytes.finish().get(0);
+
+        LineParser reader = new LineParser();
+        reader.parse(entry.bytes(), entry.offset(), entry.length());
+
+        assertThat(reader.keyValue()).isEqualTo(keyValue);
     }
 
     @Test
