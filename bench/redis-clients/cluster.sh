@@ -1,0 +1,119 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# A cluster of three on loopback, for the scripts that run Redis' clients and tests against it. Sourced; the caller sets `me`, `root`
+# and, to use a jar as it is, `jar`. Everything lives in the folder `work`, and ends with the caller.
+
+java=java
+if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
+small_jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m)
+node_pids=()
+plain_ports=()
+cluster_ports=()
+http_ports=()
+
+usage() {
+  sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
+}
+
+give_up() { # WHY
+  echo "$me: $1" >&2
+  exit 2
+}
+
+require() { # PROGRAM...
+  local program
+  for program in "$@"; do
+    command -v "$program" > /dev/null || give_up "it needs $program, which is not on this machine"
+  done
+}
+
+await() { # SECONDS COMMAND...: fails if the command has not succeeded by then
+  local deadline=$((SECONDS + $1))
+  shift
+  until "$@"; do
+    if [ "$SECONDS" -ge "$deadline" ]; then return 1; fi
+    sleep 0.1
+  done
+}
+
+clean_up() {
+  local pid
+  for pid in $(jobs -p); do { kill "$pid" && kill -CONT "$pid"; } 2> /dev/null || true; done
+  wait 2> /dev/null
+  if [ -n "${keeps_work:-}" ]; then echo "$me: logs and data stay in $work" >&2; else rm -rf "$work"; fi
+}
+
+make_work_folder() {
+  work="$(mktemp -d "${TMPDIR:-/tmp}/tenure-redis.XXXXXX")"
+  trap clean_up EXIT
+  trap 'exit 2' INT TERM HUP
+}
+
+provide_jar() {
+  if [ -n "$jar" ]; then
+    [ -f "$jar" ] || give_up "there is no $jar"
+    return
+  fi
+  jar="$root/node/target/node.jar"
+  if [ ! -f "$jar" ] || [ -n "$(cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main -newer "$jar" -type f)" ]; then
+    echo "building" >&2
+    (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node -am >&2) || exit 2
+    touch "$jar"
+  fi
+}
+
+# Below the range from which the system gives ports to outgoing connections, so that none is taken before its node listens.
+free_ports() { # COUNT
+  perl -MIO::Socket::INET -e '
+    my ($wanted, $first) = (shift, int rand 1000);
+    for my $port (map { 21000 + ($first + $_) % 1000 } 0 .. 999) {
+      IO::Socket::INET->new(LocalAddr => "127.0.0.1", LocalPort => $port, Listen => 1) or next;
+      print "$port ";
+      last unless --$wanted;
+    }' "$1"
+}
+
+says_yes() { # NODE PATH
+  curl --noproxy '*' -fs -o /dev/null --max-time 2 "http://127.0.0.1:${http_ports[$1]}$2"
+}
+
+is_ready() { # NODE
+  kill -0 "${node_pids[$1]}" 2> /dev/null || give_up "node $1 has ended: $(tail -n 5 "$work/node$1.log")"
+  says_yes "$1" /readyz
+}
+
+find_leader() { # sets `leader` and `follower`
+  local id
+  for id in "${!node_pids[@]}"; do
+    if says_yes "$id" /leader; then
+      leader=$id
+      follower=$(((id + 1) % 3))
+      return
+    fi
+  done
+  return 1
+}
+
+start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
+  local ports id member
+  read -r -a ports <<< "$(free_ports 15)"
+  [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from 21000 to 21999 are free"
+  plain_ports=("${ports[@]:6:3}")
+  cluster_ports=("${ports[@]:9:3}")
+  http_ports=("${ports[@]:12:3}")
+  for id in 0 1 2; do
+    {
+      printf '%s\n' "nodeId: $id" "clusterId: redis" "dataDir: \"$work/data\"" "profile: $1" "${@:3}" "members:"
+      for member in 0 1 2; do
+        echo "  - {id: $member, peer: \"127.0.0.1:${ports[member]}\", client: \"127.0.0.1:${ports[member + 3]}\"}"
+      done
+      echo "redis: {port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2}"
+      echo "http: {port: ${http_ports[id]}}"
+    } > "$work/node$id.yaml"
+    "$java" "${small_jvm[@]}" -jar "$jar" --conf "$work/node$id.yaml" > "$work/node$id.log" 2>&1 &
+    node_pids[id]=$!
+  done
+  for id in 0 1 2; do
+    await 60 is_ready "$id" || give_up "node $id is not ready after 60 s: $(tail -n 5 "$work/node$id.log")"
+  done
+  await 30 find_leader || give_up "there is no leader after 30 s"
+}

@@ -1,0 +1,164 @@
+# Runs files of Redis' test suite, with Redis' harness, against a server that runs already. Started by bench/redis-suite.sh.
+#
+#   tclsh suite.tcl SOURCE PORT VERBOSE UNIT...
+#
+# A test is left out when it comes to send a command that is listed here as lacking, never by its name.
+namespace eval suite {
+    # Commands, or beginnings of them, that Tenure does not have. EVAL: no test sends one of the scripts that Tenure knows.
+    variable lacking {
+        setbit getbit setrange getrange substr lcs
+        lpush rpush sadd hset hmset zadd xadd xgroup geoadd
+        object memory debug {config set} eval swapdb {select [1-9]*}
+        save shutdown bgrewriteaof replicaof sync
+    }
+
+    # Tests that fail, each with a pattern of how, and the reason.
+    variable known {
+        {PEXPIRETIME returns absolute expiration time in milliseconds} {Expected '*' to be equal to '*'}
+        {deadlines are kept in the cluster's own time, so a date comes back later by the time that the requests were under way}
+
+        {Redis should lazy expire keys} {Expected '3 3 0' to equal or match '3 0 0'}
+        {it wants expired keys to stay until they are read, by DEBUG SET-ACTIVE-EXPIRE 0; Tenure always removes them}
+    }
+
+    variable passed 0
+    variable failed {}
+    variable leftOut {}
+    variable lacked ""
+    variable outcome {}
+}
+
+lassign $argv suite::source suite::port suite::verbose
+set suite::units [lrange $argv 3 end]
+
+# The harness' definitions and defaults, without its main program, which would start processes and listen for them.
+proc suite::loadHarness {} {
+    cd $suite::source
+    set file [open tests/test_helper.tcl]
+    set text [read $file]
+    close $file
+    set end [string first "# parse arguments" $text]
+    if {$end < 0} {error "tests/test_helper.tcl is not laid out like that of Redis 7.0"}
+    uplevel #0 [string range $text 0 $end-1]
+    foreach flag {external singledb durable ignoreencoding ignoredigest} {set ::$flag 1}
+    set ::host 127.0.0.1
+    set ::port $suite::port
+    set ::test_server_fd ""
+    foreach {theirs ours} {
+        ::test runTest ::start_server startServer ::redis::__dispatch__ send ::send_data_packet hear ::tags_acceptable acceptTags
+    } {
+        rename $theirs ${theirs}_of_redis
+        interp alias {} $theirs {} ::suite::$ours
+    }
+    interp alias {} ::attach_to_replication_stream {} ::suite::lack SYNC
+    proc ::count_log_lines {server} {return 0}
+}
+
+proc suite::acceptTags {tags why} {
+    return 1
+}
+
+proc suite::lack {what} {
+    if {$suite::lacked eq ""} {set suite::lacked $what}
+    error "Tenure lacks $what"
+}
+
+# What only sets the scene is done by other means, or not at all.
+proc suite::send {id method args} {
+    set words [string tolower [list $method [lindex $args 0]]]
+    switch -- $words {
+        {function flush} - {debug log} - {debug set-active-expire} {return OK}
+        {debug sleep} {after [expr {int([lindex $args 1] * 1000)}]; return OK}
+        {debug populate} {
+            for {set key 0} {$key < [lindex $args 1]} {incr key} {send $id setnx key:$key value:$key}
+            return OK
+        }
+    }
+    foreach pattern $suite::lacking {
+        if {[string match $pattern [lrange $words 0 [llength $pattern]-1]]} {
+            lack [string map {{[1-9]*} {of another database}} [string toupper $pattern]]
+        }
+    }
+    tailcall ::redis::__dispatch___of_redis $id $method {*}$args
+}
+
+proc suite::hear {channel status text {elapsed 0}} {
+    if {$status in {ok err}} {set suite::outcome [list $status $text]}
+}
+
+proc suite::tell {verdict name} {
+    if {$suite::verbose} {puts "$verdict: $name"}
+}
+
+proc suite::leaveOut {name what} {
+    dict incr suite::leftOut $what
+    tell "left out ($what)" $name
+}
+
+proc suite::fail {name text} {
+    set how [join [lrange [split $text \n] 1 end] \n]
+    # Of an exception, the harness cuts the first line short and tells it again above its stack.
+    if {[regexp {\n([^\n]*)\n +(?:while executing|invoked from within)} $how -> exception]} {set how $exception}
+    regsub { \(context: .*} $how "" how
+    lappend suite::failed $name [string range $how 0 299]
+    tell "failed ([string range $how 0 299])" $name
+}
+
+proc suite::runTest {name args} {
+    set suite::lacked ""
+    uplevel 1 [list ::test_of_redis $name {*}$args]
+    lassign $suite::outcome status text
+    set suite::outcome {}
+    if {$suite::lacked ne ""} {
+        leaveOut $name $suite::lacked
+    } elseif {$status eq "ok"} {
+        incr suite::passed
+        tell passed $name
+        if {$name in $suite::known} {puts "passed, though listed as a known difference: $name"}
+        return
+    } else {
+        fail $name $text
+    }
+    # It may have ended inside MULTI, or with answers unread.
+    reconnect
+}
+
+# The harness marks servers that it has to start itself: replicas, and those whose append-only file is read.
+proc suite::startServer {options code} {
+    if {[string match *external:skip* $options]} {
+        foreach {line name} [regexp -all -inline -line {^\s*test ["\{](.*)["\}] \{$} $code] {
+            leaveOut $name "REPLICAOF or an append-only file"
+        }
+        return
+    }
+    uplevel 1 [list ::start_server_of_redis $options $code]
+    if {[lindex $suite::outcome 0] eq "err"} {fail "$::curfile, between its tests" \n[lindex $suite::outcome 1]}
+    set suite::outcome {}
+}
+
+# Returns how many failures are not known.
+proc suite::report {} {
+    set unexpected 0
+    foreach {name how} $suite::failed {
+        set why "NOT A KNOWN DIFFERENCE"
+        foreach {knownName knownHow reason} $suite::known {
+            if {$name eq $knownName && [string match $knownHow $how]} {set why "known: $reason"}
+        }
+        if {![string match known:* $why]} {incr unexpected}
+        puts "failed: $name\n    $how\n    $why"
+    }
+    set needs [lmap {what count} [lsort -stride 2 -index 1 -integer -decreasing $suite::leftOut] {string cat $what " " $count}]
+    puts "left out for: [join $needs {, }]"
+    puts "$suite::passed passed, [expr {[llength $suite::failed] / 2}] failed ($unexpected of them not known),\
+        [tcl::mathop::+ {*}[dict values $suite::leftOut]] left out"
+    return $unexpected
+}
+
+if {[catch {
+    suite::loadHarness
+    foreach unit $suite::units {execute_test_file $unit}
+}]} {
+    puts stderr $::errorInfo
+    exit 2
+}
+exit [expr {[suite::report] > 0}]

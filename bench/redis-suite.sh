@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Runs Redis' own tests of strings, counters, expiry, transactions and scans against a cluster of three of its own, through a node that
+# forwards. Prints how many passed, each that failed with its reason, and how many were left out for which command that Tenure lacks.
+#
+#   bench/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
+#                        [--units A,B]    of type/incr, expire, multi, scan, type/string; all by default
+#                        [--source DIR]   Redis' unpacked source, of version 7.0; by default it is fetched from Debian
+#                        [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
+#
+# The source package comes from where this machine gets Debian's packages; apt's own settings and lists stay as they are, and it needs no
+# root. It needs tclsh. bench/redis-clients/suite.tcl lists the commands that are lacking, and the known differences with their reasons.
+# Exit code 0: no test failed but those; 1: another did, and the data stays; 2: it could not run.
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+me="redis-suite.sh"
+# shellcheck source=bench/redis-clients/cluster.sh
+. "$root/bench/redis-clients/cluster.sh"
+
+jar=""
+redis_source=""
+verbose=0
+files=(type/incr expire multi scan type/string)
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --help | -h) usage; exit 0 ;;
+    --verbose) verbose=1 ;;
+    --units) [ -n "${2:-}" ] || give_up "$1 needs names"; IFS=, read -r -a files <<< "$2"; shift ;;
+    --source) [ $# -gt 1 ] || give_up "$1 needs a folder"; redis_source="$2"; shift ;;
+    --jar) [ $# -gt 1 ] || give_up "$1 needs a file"; jar="$2"; shift ;;
+    *) give_up "what is $1? See --help" ;;
+  esac
+  shift
+done
+
+fetch_source() {
+  require apt-get
+  local apt="$work/apt"
+  mkdir -p "$apt/lists/partial" "$apt/cache" "$apt/none" "$work/redis"
+  # shellcheck disable=SC2016 # apt fills these in
+  apt-get indextargets --format 'deb-src $(REPO_URI) $(RELEASE) main' "Identifier: Packages" "Origin: Debian" \
+    | sort -u > "$apt/sources.list"
+  [ -s "$apt/sources.list" ] || give_up "apt knows no packages of Debian; run apt-get update, or name a folder with --source"
+  local options=(-q -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::Etc::SourceParts=$apt/none"
+    -o "Dir::State::Lists=$apt/lists" -o "Dir::Cache=$apt/cache")
+  # One of several repositories may fail: only the download has to succeed.
+  timeout 300 apt-get "${options[@]}" update > "$apt/log" 2>&1 || true
+  (cd "$apt" && timeout 300 apt-get "${options[@]}" source --download-only redis >> "$apt/log" 2>&1) \
+    || give_up "Debian's source package of redis can't be had; name a folder with --source. $(tail -n 5 "$apt/log")"
+  tar -xf "$apt"/redis_*.orig.tar.?z -C "$work/redis" --strip-components 1
+  redis_source="$work/redis"
+}
+
+require "$java" tclsh curl perl timeout
+provide_jar
+make_work_folder
+if [ -z "$redis_source" ]; then fetch_source; fi
+[ -f "$redis_source/tests/test_helper.tcl" ] || give_up "$redis_source is not Redis' source: it has no tests/test_helper.tcl"
+# Patient, so that a busy machine brings no election and no error; one test stores 4 MB.
+start_cluster geo 10000 "limits: {valueBytesMax: 8 MiB}"
+echo "tests of Redis $(sed -n 's/.*REDIS_VERSION "\(.*\)"/\1/p' "$redis_source/src/version.h")"
+timeout 1800 tclsh "$root/bench/redis-clients/suite.tcl" "$redis_source" "${plain_ports[follower]}" "$verbose" "${files[@]/#/unit/}" &
+code=0
+wait $! || code=$?
+case "$code" in
+  0) ;;
+  1) keeps_work=1; exit 1 ;;
+  *) give_up "the tests did not come to their end (exit code $code)" ;;
+esac
