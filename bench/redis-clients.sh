@@ -78,7 +78,8 @@ fetch() { # CLIENT; what is there and up to date stays
       local class
       class="$(main_class "$1")"
       if [ -f "$built/$1/$class.class" ] && [ -z "$(find "$programs" -name '*.java' -newer "$built/$1/$class.class")" ]; then return; fi
-      "${java}c" "${small_jvm[@]/#/-J}" -proc:none -cp "$(cat "$built/$1.path")" -sourcepath "$programs" -d "$built/$1" "$programs/$class.java"
+      "${java}c" "${small_jvm[@]/#/-J}" -proc:none -cp "$(cat "$built/$1.path")" -sourcepath "$programs" -d "$built/$1" \
+        "$programs/$class.java"
       ;;
   esac
 }

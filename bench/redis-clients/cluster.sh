@@ -48,13 +48,17 @@ make_work_folder() {
   trap 'exit 2' INT TERM HUP
 }
 
+newer_source() { # than JAR
+  (cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main -newer "$1" -type f)
+}
+
 provide_jar() {
   if [ -n "$jar" ]; then
     [ -f "$jar" ] || give_up "there is no $jar"
     return
   fi
   jar="$root/node/target/node.jar"
-  if [ ! -f "$jar" ] || [ -n "$(cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main -newer "$jar" -type f)" ]; then
+  if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then
     echo "building" >&2
     (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node -am >&2) || exit 2
     touch "$jar"
