@@ -9,6 +9,7 @@
 #
 # The source package comes from where this machine gets Debian's packages; apt's own settings and lists stay as they are, and it needs no
 # root. It needs tclsh. bench/redis-clients/suite.tcl lists the commands that are lacking, and the known differences with their reasons.
+# Some tests of expiry allow only 100 ms, and may fail on a machine that is overloaded.
 # Exit code 0: no test failed but those; 1: another did, and the data stays; 2: it could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"

@@ -136,6 +136,14 @@ proc suite::startServer {options code} {
     set suite::outcome {}
 }
 
+# Tests allow 100 ms for a key to go, which the first one in a new JVM may not make.
+proc suite::warmUp {} {
+    set client [redis $::host $::port]
+    $client set warm up px 1
+    wait_for_condition 100 100 {![$client exists warm]} else {error "a key of 1 ms is still there after 10 s"}
+    $client close
+}
+
 # Returns how many failures are not known.
 proc suite::report {} {
     set unexpected 0
@@ -156,6 +164,7 @@ proc suite::report {} {
 
 if {[catch {
     suite::loadHarness
+    suite::warmUp
     foreach unit $suite::units {execute_test_file $unit}
 }]} {
     puts stderr $::errorInfo
