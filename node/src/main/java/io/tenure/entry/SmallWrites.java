@@ -1,7 +1,5 @@
 package io.tenure.entry;
 
-
-
 /**
  * Gathers writes of a few bytes for {@link GrowingBytes}, where each costs a call with checks of its own. A value that is not text has
  * millions of them, on the thread that also renews the lease. Confined to one thread at a time.
