@@ -136,6 +136,6 @@ final class Job {
         } catch (RuntimeException e) {
             e.printStackTrace();
         }
-        Thread.sleep(25);
+        Thread.sleep(25); // The pace of the load, so that many clients share two cores; nothing is waited for.
     }
 }

@@ -18,7 +18,7 @@ members:
 # A member may have two more, the same on each node: `region`, a word such as us-east1, and `priority`, 0 (default) to 100. Leadership
 # returns by itself to the member of highest priority that is well; see placement below.
 
-# Host or IP address to listen on with both ports, if it is not the one above: 0.0.0.0 for all of this machine, where
+# Host or IP address to listen on for peers and clients, if it is not the one above: 0.0.0.0 for all of this machine, where
 # members are known by an address that a router translates.
 # bindAddress: 127.0.0.1
 

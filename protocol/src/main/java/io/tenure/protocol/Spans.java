@@ -12,11 +12,6 @@ public final class Spans {
         return key.concat(ByteString.copyFrom(new byte[1]));
     }
 
-    /** This key alone. */
-    public static KeySpan ofKey(ByteString key) {
-        return KeySpan.newBuilder().setStart(key).setEnd(behind(key)).build();
-    }
-
     /** The keys that begin so. */
     public static KeySpan ofPrefix(ByteString prefix) {
         KeySpan.Builder span = KeySpan.newBuilder().setStart(prefix);
