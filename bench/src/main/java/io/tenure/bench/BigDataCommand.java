@@ -444,8 +444,12 @@ final class BigDataCommand implements Callable<Integer> {
 
     private static SlowWrites slowWrites(ProcessCluster processes, Path folder)
             throws IOException, InterruptedException {
-        return new SlowWrites(
-                folder, processes.pid(processes.awaitLeader(PATIENCE).id()));
+        int leader = processes.awaitLeader(PATIENCE).id();
+        List<Long> pids = processes.ids().stream()
+                .sorted(Comparator.comparing(id -> id != leader))
+                .map(processes::pid)
+                .toList();
+        return new SlowWrites(folder, pids);
     }
 
     private static double secondsSince(long nanos) {

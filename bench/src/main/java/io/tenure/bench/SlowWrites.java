@@ -26,13 +26,15 @@ import java.util.concurrent.atomic.LongAccumulator;
 /**
  * Notes the slowest writes of a load, and how much of each was the disk's own, in two ways. A thread appends to a file on the nodes' disk
  * and forces it, fifty times a second; that misses much where a journal makes many requests in a row, each a little late. So another one
- * looks a hundred times a second whether the leader's journal waits for the disk. Any thread tells of writes.
+ * looks a hundred times a second which of the nodes' journals wait for the disk. If that thread is late itself, it was kept from running
+ * like everybody else. Any thread tells of writes.
  */
 final class SlowWrites implements AutoCloseable {
     private static final Duration SLOW_WRITE = Duration.ofMillis(250);
     private static final Duration STEP = Duration.ofMillis(20);
 
     private static final Duration LOOK = Duration.ofMillis(10);
+    private static final Duration LATE_LOOK = Duration.ofMillis(50);
 
     private record Span(long fromNanos, long toNanos) {
         long nanos() {
@@ -48,18 +50,23 @@ final class SlowWrites implements AutoCloseable {
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
     private final Map<Long, Span> slowestBySecond = new ConcurrentSkipListMap<>();
     private final Queue<Span> slowForces = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> leaderWaits = new ConcurrentLinkedQueue<>();
     private final Queue<Span> journalWaits = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> lateLooks = new ConcurrentLinkedQueue<>();
     private final List<FutureTask<Void>> probes;
     private final boolean seesJournal;
     private volatile boolean stopping;
 
-    /** Begins to force a file in {@code folder}, and to look at the journal of that process if the system shows it. */
-    SlowWrites(Path folder, long leaderPid) throws IOException {
-        Optional<ThreadState> journal = ThreadState.of(leaderPid, "tenure-journal");
-        seesJournal = journal.isPresent();
+    /** Begins to force a file in {@code folder}, and to look at the journals of those processes, the leader's first, if the system shows them. */
+    SlowWrites(Path folder, List<Long> pids) throws IOException {
+        List<ThreadState> journals = new ArrayList<>();
+        for (long pid : pids) {
+            ThreadState.of(pid, "tenure-journal").ifPresent(journals::add);
+        }
+        seesJournal = journals.size() == pids.size();
         probes = List.of(
                 start("disk-probe", () -> force(folder.resolve("probe"))),
-                start("journal-probe", () -> journal.isPresent() ? look(journal.get()) : null));
+                start("journal-probe", () -> seesJournal ? look(journals) : null));
     }
 
     private static FutureTask<Void> start(String name, Callable<Void> work) {
@@ -70,20 +77,33 @@ final class SlowWrites implements AutoCloseable {
         return task;
     }
 
-    private Void look(ThreadState journal) throws IOException, InterruptedException {
+    private Void look(List<ThreadState> journals) throws IOException, InterruptedException {
         while (!stopping) {
             long from = System.nanoTime();
             Await.pause(LOOK);
-            if (journal.waitsForDisk()) {
-                journalWaited(from, System.nanoTime());
+            boolean leaderWaits = journals.get(0).waitsForDisk();
+            boolean followerWaits = false;
+            for (ThreadState journal : journals.subList(1, journals.size())) {
+                followerWaits |= journal.waitsForDisk();
             }
+            looked(from, System.nanoTime(), leaderWaits, followerWaits);
         }
         return null;
     }
 
-    /** Notes the time since the look before, at whose end the journal waited. */
-    void journalWaited(long fromNanos, long toNanos) {
-        journalWaits.add(new Span(fromNanos, toNanos));
+    /** Notes the time since the look before, and whose journals waited at its end. */
+    void looked(long fromNanos, long toNanos, boolean leaderWaited, boolean followerWaited) {
+        Span span = new Span(fromNanos, toNanos);
+        if (span.nanos() > LATE_LOOK.toNanos()) {
+            lateLooks.add(span);
+            return;
+        }
+        if (leaderWaited) {
+            leaderWaits.add(span);
+        }
+        if (leaderWaited || followerWaited) {
+            journalWaits.add(span);
+        }
     }
 
     private Void force(Path path) throws IOException, InterruptedException {
@@ -134,10 +154,17 @@ final class SlowWrites implements AutoCloseable {
                 second,
                 write.nanos() / 1e6,
                 sharedMillis(write, slowForces),
-                seesJournal
-                        ? ", for " + Math.round(sharedMillis(write, journalWaits)) + " the leader's journal"
-                        : "")));
+                seesJournal ? journalsDuring(write) : "")));
         return lines;
+    }
+
+    private String journalsDuring(Span write) {
+        return String.format(
+                Locale.ROOT,
+                ", for %.0f a node's journal, for %.0f the leader's; for %.0f an idle thread could not run",
+                sharedMillis(write, journalWaits),
+                sharedMillis(write, leaderWaits),
+                sharedMillis(write, lateLooks));
     }
 
     private static double sharedMillis(Span write, Queue<Span> waits) {

@@ -8,13 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
 
 final class SlowWritesTest {
     private static final long MILLI = 1_000_000;
 
     @Test
     void onlyForcesOfTheSameTimeExcuseAWrite(@TempDir Path folder) throws Exception {
-        try (SlowWrites slow = new SlowWrites(folder, ProcessHandle.current().pid())) {
+        try (SlowWrites slow = new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
             long later = System.nanoTime() + 3_600_000 * MILLI;
             slow.forced(later - 900 * MILLI, later - 500 * MILLI);
             slow.forced(later - 50 * MILLI, later + 120 * MILLI);
@@ -31,7 +32,7 @@ final class SlowWritesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void soDoWaitsOfTheLeadersJournal(@TempDir Path folder) throws Exception {
+    void soDoWaitsOfTheJournalsUnlessTheLookWasLate(@TempDir Path folder) throws Exception {
         CompletableFuture<Void> named = new CompletableFuture<>();
         CompletableFuture<Void> end = new CompletableFuture<>();
         Runnable idle = () -> {
@@ -40,12 +41,15 @@ final class SlowWritesTest {
         };
         new Thread(idle, "tenure-journal").start();
         named.join();
-        try (SlowWrites slow = new SlowWrites(folder, ProcessHandle.current().pid())) {
+        try (SlowWrites slow = new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
             long later = System.nanoTime() + 3_600_000 * MILLI;
-            slow.journalWaited(later - 10 * MILLI, later + 200 * MILLI);
-            slow.journalWaited(later + 290 * MILLI, later + 900 * MILLI);
+            slow.looked(later - 10 * MILLI, later + 20 * MILLI, true, true);
+            slow.looked(later + 20 * MILLI, later + 50 * MILLI, false, true);
+            slow.looked(later + 50 * MILLI, later + 60 * MILLI, false, false);
+            slow.looked(later + 200 * MILLI, later + 900 * MILLI, true, true);
             slow.ended(later, later + 300 * MILLI);
-            assertThat(slow.report().get(1)).endsWith("for 210 the leader's journal");
+            assertThat(slow.report().get(1))
+                    .endsWith("for 50 a node's journal, for 20 the leader's; for 100 an idle thread could not run");
         } finally {
             end.complete(null);
         }
