@@ -6,9 +6,6 @@ import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.net.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,7 +22,7 @@ final class LoopbackHosts implements AutoCloseable {
 
     private final Path scratch;
     private final List<LoopbackHost> hosts = new ArrayList<>();
-    private final int basePort = findBasePort();
+    private final int basePort = FreePorts.findBase(List.of(100, 101, 102, 200, 201, 202));
     private int runs;
 
     /** Starts them, below {@code scratch}. */
@@ -109,25 +105,6 @@ final class LoopbackHosts implements AutoCloseable {
         Shell shell = run(line, more);
         assertThat(shell.exitCode()).as(line + "\n" + shell.output()).isZero();
         return shell.output();
-    }
-
-    private static int findBasePort() throws IOException {
-        for (int attempt = 0; attempt < 1000; attempt++) {
-            int base = ThreadLocalRandom.current().nextInt(10_000, 31_000);
-            if (IntStream.range(0, COUNT).allMatch(i -> isFree(base + 100 + i) && isFree(base + 200 + i))) {
-                return base;
-            }
-        }
-        throw new IOException("no free ports");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false; // taken
-        }
     }
 
     /** Ends the hosts, and nodes that a failed test has left. */
