@@ -1,5 +1,8 @@
 package io.tenure.redis;
 
+import static io.tenure.redis.Dialogue.column;
+import static io.tenure.redis.Dialogue.play;
+import static io.tenure.redis.Dialogue.playAtOnce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Commands over sockets, at a cluster of three. */
 @Tag("slow")
@@ -100,7 +105,7 @@ final class RedisPortTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
+        cluster = new ClusterWithPorts(folder, 3, RedisRule.SETTINGS);
     }
 
     @AfterAll
@@ -130,25 +135,6 @@ final class RedisPortTest {
         return connect(cluster.redisPort(cluster.follower()));
     }
 
-    private static List<String> column(String script, int place) {
-        return script.lines().map(line -> line.split(" \\| ", -1)[place]).toList();
-    }
-
-    private static void play(RespClient client, String script) throws IOException {
-        for (String line : script.lines().toList()) {
-            playAtOnce(client, line);
-        }
-    }
-
-    private static void playAtOnce(RespClient client, String script) throws IOException {
-        List<String> commands = column(script, 0);
-        List<String> answers = column(script, 1);
-        client.send(String.join("\r\n", commands) + "\r\n");
-        for (int i = 0; i < commands.size(); i++) {
-            assertThat(client.read()).as(commands.get(i)).startsWith(answers.get(i));
-        }
-    }
-
     @Test
     void commandsOneByOneAtTheLeader() throws IOException {
         play(connect(cluster.redisPort(cluster.leader())), STRINGS);
@@ -176,56 +162,16 @@ final class RedisPortTest {
                 .containsExactly(linesBefore + 1L);
     }
 
-    @Test
-    void aWatchedKeyThatChangesOrGetsADeadlineAborts() throws IOException {
-        RespClient client = atFollower();
-        RespClient other = atFollower();
-        for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
-            play(client, "WATCH w | +OK");
-            play(other, change);
-            playAtOnce(client, "INCR before | :\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
-        }
-        playAtOnce(client, """
-                SET w 1 | +OK
-                WATCH w | +OK
-                MULTI | +OK
-                INCR n | +QUEUED
-                EXEC | [:1]
-                WATCH w | +OK
-                SET w 2 | +OK
-                MULTI | +OK
-                EXEC | nil
-                MULTI | +OK
-                INCR n | +QUEUED
-                LPUSH list 1 | -ERR unknown command 'LPUSH'
-                EXEC | -EXECABORT
-                MGET n before | ["1", "4"]
-                """);
-    }
-
-    /** A follower hears of a commit after the writer does. */
-    @Test
-    void olderDataAreNeverOlderThanOwnWritesOrAWatch() throws IOException {
-        RespClient client = atFollower();
-        play(client, "READONLY | +OK");
-        for (int i = 0; i < 100; i++) {
-            play(client, "SET own " + i + " | +OK\nGET own | \"" + i + '"');
-            cluster.client().set("other", "v" + i);
-            play(client, "WATCH other | +OK\nGET other | \"v" + i + "\"\nUNWATCH | +OK");
-        }
+    @ParameterizedTest
+    @EnumSource
+    void ruleHolds(RedisRule rule, @TempDir Path other) throws Exception {
+        rule.check(cluster, other);
     }
 
     @Test
-    void oneCommandThatIsRefusedDoesNotFailItsNeighbours() throws IOException {
+    void aValueThatIsTooLargeIsRefused() throws IOException {
         RespClient client = atFollower();
-        client.call("SET", "large", "v".repeat(64 << 10));
-        playAtOnce(client, """
-                INCR n | :1
-                APPEND large v | -ERR the value would have 65537 bytes
-                INCR n | :2
-                SET %s v | -ERR key of 4097 bytes
-                INCR n | :3
-                """.formatted("k".repeat(4097)));
+        assertThat(client.call("SET", "large", "v".repeat(64 << 10))).isEqualTo("+OK");
         assertThat(client.call("SET", "large", "v".repeat(1 << 20))).startsWith("-ERR a value of 1048576 bytes");
         assertThat(client.call("STRLEN", "large")).isEqualTo(":65536");
     }
@@ -301,15 +247,6 @@ final class RedisPortTest {
                 QUIT | +OK
                 """);
         assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
-    }
-
-    @Test
-    void theBodyOfABrowsersRequestIsNotTakenForCommands() throws IOException {
-        RespClient client = atFollower();
-        client.send("POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET a 1\r\n");
-        assertThat(client.read()).startsWith("-ERR this is the port for Redis clients");
-        assertThatThrownBy(client::read).isInstanceOf(IOException.class);
-        assertThat(cluster.client().get("a")).isEmpty();
     }
 
     @Test
