@@ -3,6 +3,7 @@ package io.tenure.sim;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.WriteId;
 import io.tenure.entry.SessionTag;
+import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * What a client is told of a transaction, or a read of many keys, is what the {@link KeyModel} says at one place of the committed log: not
@@ -81,7 +84,7 @@ final class AnswersFitTheLog extends Invariant {
         if (told.getTimeMillis() > 0) {
             return model.play(request, index, revision, told.getTimeMillis());
         }
-        for (long millis : possibleTimes(request, afterIndex)) {
+        for (long millis : possibleTimes(request, index, afterIndex)) {
             KeyModel.Played played = model.play(request, index, revision, millis);
             if (fits(request, played.reply(), told)
                     && played.after().entrySet().stream()
@@ -93,7 +96,7 @@ final class AnswersFitTheLog extends Invariant {
         return model.play(request, index, revision, SimTransactions.LONG_MILLIS / 2);
     }
 
-    private List<Long> possibleTimes(TransactionRequest request, long afterIndex) {
+    private List<Long> possibleTimes(TransactionRequest request, long index, long afterIndex) {
         List<Long> times = new ArrayList<>();
         long laterMax = request.getStepsList().stream()
                 .mapToLong(step -> Math.max(0, step.getMillisLater()))
@@ -107,8 +110,22 @@ final class AnswersFitTheLog extends Invariant {
                                 .forEach(condition -> times.add(condition.getDeadlineMillis() - millis)));
             }
         }
+        Stream.concat(
+                        request.getConditionsList().stream(),
+                        request.getStepsList().stream().flatMap(step -> step.getConditionsList().stream()))
+                .forEach(condition -> addTurningTimes(condition, index, laterMax, times));
         times.removeIf(millis -> millis <= 0);
         return times;
+    }
+
+    /** Those around which a condition on the rest of a key's life begins or ceases to hold. */
+    private void addTurningTimes(KeyCondition condition, long index, long laterMax, List<Long> times) {
+        if (condition.hasExpiresWithinMillis() || condition.hasOutlastsMillis()) {
+            long turning = model.at(condition.getKey(), index).getDeadlineMillis()
+                    - condition.getExpiresWithinMillis()
+                    - condition.getOutlastsMillis();
+            LongStream.rangeClosed(turning - 1, turning + laterMax + 1).forEach(times::add);
+        }
     }
 
     /** A page is the state at the very index that it tells. */

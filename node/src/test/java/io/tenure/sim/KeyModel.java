@@ -148,7 +148,8 @@ final class KeyModel {
         Predicate<KeyCondition> holds = condition -> holds(
                 condition,
                 after.getOrDefault(condition.getKey(), at(condition.getKey(), index)),
-                written.contains(condition.getKey()));
+                written.contains(condition.getKey()),
+                nowMillis);
         for (int i = 0; i < request.getConditionsCount(); i++) {
             if (!holds.test(request.getConditions(i))) {
                 return failed(i, at(request.getConditions(i).getKey(), index));
@@ -188,13 +189,17 @@ final class KeyModel {
                 Map.of());
     }
 
-    private static boolean holds(KeyCondition condition, KeyVersion key, boolean isJustWritten) {
+    private static boolean holds(KeyCondition condition, KeyVersion key, boolean isJustWritten, long nowMillis) {
         long revision = isJustWritten && key.hasValue() ? Long.MAX_VALUE : key.getRevision();
+        long endMillis = key.getDeadlineMillis() == 0 ? Long.MAX_VALUE : key.getDeadlineMillis();
         return switch (condition.getTestCase()) {
             case PRESENT -> key.hasValue() == condition.getPresent();
             case VALUE -> key.hasValue() && key.getValue().equals(condition.getValue());
             case REVISION -> revision == condition.getRevision();
             case REVISION_AT_MOST -> revision <= condition.getRevisionAtMost();
+            case REVISION_NOT -> revision != condition.getRevisionNot();
+            case EXPIRES_WITHIN_MILLIS -> endMillis < nowMillis + condition.getExpiresWithinMillis();
+            case OUTLASTS_MILLIS -> endMillis > nowMillis + condition.getOutlastsMillis();
             default -> key.getDeadlineMillis() == condition.getDeadlineMillis();
         };
     }

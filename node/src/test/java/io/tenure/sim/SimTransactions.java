@@ -26,6 +26,9 @@ final class SimTransactions {
     /** Longer than any run. */
     static final long LONG_MILLIS = 1L << 40;
 
+    /** What conditions compare the rest of a key's life with; steps give just so much, too. */
+    private static final List<Integer> LEFT_MILLIS = List.of(1, 8, 30, 100);
+
     private static final long MILLI = 1_000_000;
     private static final int ASKS_MAX = 3;
     private static final int OPEN_MAX = 3;
@@ -298,11 +301,14 @@ final class SimTransactions {
     private KeyCondition.Builder drawCondition() {
         KeyCondition.Builder condition = KeyCondition.newBuilder().setKey(pick(KEYS));
         KeyVersion seen = model.at(condition.getKey(), answers.floor());
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(9)) {
             case 0 -> condition.setValue(seen.getValue());
             case 1 -> condition.setRevision(seen.getRevision());
             case 2 -> condition.setRevisionAtMost(answers.floor());
             case 3 -> condition.setDeadlineMillis(seen.getDeadlineMillis());
+            case 4 -> condition.setRevisionNot(seen.getRevision());
+            case 5 -> condition.setExpiresWithinMillis(pick(LEFT_MILLIS));
+            case 6 -> condition.setOutlastsMillis(pick(LEFT_MILLIS));
             default -> condition.setPresent(random.nextBoolean());
         };
     }
