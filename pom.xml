@@ -41,7 +41,6 @@
     <logback.version>1.6.6</logback.version>
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -226,11 +225,6 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-codec-http</artifactId>
         <version>${netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.prometheus</groupId>
-        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

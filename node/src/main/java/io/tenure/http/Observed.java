@@ -1,6 +1,5 @@
 package io.tenure.http;
 
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Optional;
 
 /** The node that an {@link HttpPort} tells of. Any thread. */
@@ -11,6 +10,6 @@ public interface Observed {
     /** Whether it mends damaged files. */
     boolean isRepairing();
 
-    /** As they are now. */
-    MetricSnapshots metrics();
+    /** As they are now, in Prometheus' text format. */
+    String metrics();
 }

@@ -7,11 +7,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,13 +17,13 @@ import java.util.concurrent.CompletableFuture;
 /** Which path is answered by what. */
 final class Routes {
     private static final String KEY = "/keys/";
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final String PATHS = "/metrics /livez /readyz /leader /status /keys /keys/KEY /watch";
 
     private final Observed observed;
     private final EventLoop loop;
     private final boolean isOnLoopback;
     private final Health health;
-    private final PrometheusTextFormatWriter metricsWriter = PrometheusTextFormatWriter.create();
 
     Routes(Observed observed, EventLoop loop, boolean isOnLoopback) {
         this.observed = observed;
@@ -98,13 +95,7 @@ final class Routes {
     }
 
     private Response metrics() {
-        ByteString.Output text = ByteString.newOutput();
-        try {
-            metricsWriter.write(text, observed.metrics());
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory takes all that is written", e);
-        }
-        return new Response(HttpResponseStatus.OK, metricsWriter.getContentType(), text.toByteString(), Map.of());
+        return new Response(HttpResponseStatus.OK, METRICS_TYPE, ByteString.copyFromUtf8(observed.metrics()), Map.of());
     }
 
     private static Response status(NodeStatus status) {

@@ -1,7 +1,6 @@
 package io.tenure.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Durations;
 import io.tenure.handoff.NodeStatus;
@@ -35,10 +34,10 @@ final class NodeMetrics {
     }
 
     /** Of a node whose run has this assembly; null while it starts or repairs. Most counters begin anew with each run. */
-    MetricSnapshots read(NodeAssembly assembly, boolean isRepairing) {
-        MetricList list = new MetricList();
+    String read(NodeAssembly assembly, boolean isRepairing) {
+        MetricText text = new MetricText();
         NodeStatus status = assembly == null ? null : assembly.status().get();
-        list.gauge(
+        text.gauge(
                 "tenure_server_id",
                 "Who this is.",
                 1,
@@ -46,104 +45,104 @@ final class NodeMetrics {
                 Integer.toString(settings.nodeId()),
                 "cluster_id",
                 settings.clusterId());
-        list.gauge(
+        text.gauge(
                 "tenure_server_has_leader", "Whether a leader is known.", one(status != null && status.leader() >= 0));
-        list.gauge(
+        text.gauge(
                 "tenure_server_is_leader",
                 "Whether this node leads.",
                 one(status != null && status.role() == Role.LEADER));
-        list.gauge("tenure_repairing", "Whether damaged files are being mended.", one(isRepairing));
-        list.histogram("tenure_disk_wal_fsync_duration_seconds", "Forces of logs.txt.", forces);
-        addProcess(list);
+        text.gauge("tenure_repairing", "Whether damaged files are being mended.", one(isRepairing));
+        text.histogram("tenure_disk_wal_fsync_duration_seconds", "Forces of logs.txt.", forces);
+        addProcess(text);
         if (status != null) {
-            addLog(list, status, assembly.store());
-            addData(list, status, assembly.store());
-            addLease(list, assembly.lease().get(), assembly.raftMeter());
-            addPeers(list, assembly.raftMeter());
-            addClients(list, assembly.gateway().meter());
-            addReads(list, assembly.gateway().meter());
+            addLog(text, status, assembly.store());
+            addData(text, status, assembly.store());
+            addLease(text, assembly.lease().get(), assembly.raftMeter());
+            addPeers(text, assembly.raftMeter());
+            addClients(text, assembly.gateway().meter());
+            addReads(text, assembly.gateway().meter());
         }
-        return list.build();
+        return text.build();
     }
 
-    private static void addProcess(MetricList list) {
-        list.gauge(
+    private static void addProcess(MetricText text) {
+        text.gauge(
                 "process_start_time_seconds",
                 "Since 1970.",
                 ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            list.counter(
+            text.counter(
                     "process_cpu_seconds",
                     "Processor time.",
                     Math.max(0, system.getProcessCpuTime()) / NANOS_PER_SECOND);
         }
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             double seconds = Math.max(0, collector.getCollectionTime()) / MILLIS_PER_SECOND;
-            list.counter("tenure_gc_seconds", "Time of the garbage collectors.", seconds, "gc", collector.getName());
+            text.counter("tenure_gc_seconds", "Time of the garbage collectors.", seconds, "gc", collector.getName());
         }
     }
 
-    private static void addLog(MetricList list, NodeStatus status, StateMachine store) {
-        list.gauge("tenure_server_term", "The present term.", status.term());
-        list.gauge(
+    private static void addLog(MetricText text, NodeStatus status, StateMachine store) {
+        text.gauge("tenure_server_term", "The present term.", status.term());
+        text.gauge(
                 "tenure_server_proposals_pending",
                 "Entries that are not known to be committed.",
                 status.lastIndex() - status.commitIndex());
-        list.counter("tenure_server_proposals_committed", "The commit index.", status.commitIndex());
-        list.counter("tenure_server_proposals_applied", "The applied index.", Math.max(0, store.appliedIndex()));
+        text.counter("tenure_server_proposals_committed", "The commit index.", status.commitIndex());
+        text.counter("tenure_server_proposals_applied", "The applied index.", Math.max(0, store.appliedIndex()));
     }
 
-    private static void addData(MetricList list, NodeStatus status, StateMachine store) {
-        list.gauge("tenure_mvcc_db_total_size_in_bytes", "Memory that keys and values take.", store.dataBytes());
-        list.gauge(
+    private static void addData(MetricText text, NodeStatus status, StateMachine store) {
+        text.gauge("tenure_mvcc_db_total_size_in_bytes", "Memory that keys and values take.", store.dataBytes());
+        text.gauge(
                 "tenure_server_quota_backend_bytes",
                 "Memory that they may take.",
                 Math.min(store.dataBytesMax(), status.memory().dataBytesMax()));
-        list.gauge("tenure_keys", "Keys that this node holds.", store.size());
-        list.gauge(
+        text.gauge("tenure_keys", "Keys that this node holds.", store.size());
+        text.gauge(
                 "tenure_expiring_keys",
                 "Those of them that have a deadline.",
                 store.deadlines().size());
-        list.gauge(
+        text.gauge(
                 "tenure_disk_full",
                 "Whether the disk takes no writes, or only deletions.",
                 one(status.disk().isFull() || status.disk().isScarce()));
     }
 
-    private void addLease(MetricList list, Lease lease, RaftMeter meter) {
+    private void addLease(MetricText text, Lease lease, RaftMeter meter) {
         double leftNanos = lease == null ? 0 : Math.max(0, lease.endNanos() - clock.nanoTime());
         int limbo = lease == null ? 0 : lease.limbo().size();
-        list.gauge(
+        text.gauge(
                 "tenure_lease_remaining_seconds",
                 "For how long this node may answer reads alone.",
                 leftNanos / NANOS_PER_SECOND);
-        list.gauge(
+        text.gauge(
                 "tenure_limbo_keys",
                 "Keys that a new leader's lease does not cover yet.",
                 limbo == Integer.MAX_VALUE ? Double.POSITIVE_INFINITY : limbo);
         for (RaftMeter.Gap cause : RaftMeter.Gap.values()) {
-            list.counter(
+            text.counter(
                     "tenure_lease_gaps",
                     "Times that this node's lease ended.",
                     meter.leaseGaps(cause),
                     "cause",
                     lower(cause));
         }
-        list.histogram(
+        text.histogram(
                 "tenure_old_lease_wait_seconds",
                 "From winning an election to the first commit, if an old lease had to run out.",
                 meter.oldLeaseWaits());
-        list.histogram("tenure_clock_pause_seconds", "How late the timers of the core were served.", meter.lateness());
-        list.counter("tenure_server_leader_changes_seen", "Terms in which a leader was seen.", meter.leaderChanges());
+        text.histogram("tenure_clock_pause_seconds", "How late the timers of the core were served.", meter.lateness());
+        text.counter("tenure_server_leader_changes_seen", "Terms in which a leader was seen.", meter.leaderChanges());
     }
 
-    private void addPeers(MetricList list, RaftMeter meter) {
-        list.counter(
+    private void addPeers(MetricText text, RaftMeter meter) {
+        text.counter(
                 "tenure_server_heartbeat_send_failures",
                 "Heartbeats for which there was no link, or no room on it.",
                 meter.heartbeatFailures());
         for (int member : settings.memberIds()) {
-            list.counter(
+            text.counter(
                     "tenure_commit_closed_by",
                     "Times that this member's disk completed a majority.",
                     meter.commitsClosedBy(member),
@@ -152,40 +151,40 @@ final class NodeMetrics {
         }
         meter.roundTrips().forEach((peer, durations) -> {
             String to = Integer.toString(peer);
-            list.counter(
+            text.counter(
                     "tenure_network_peer_sent_failures",
                     "Requests for which there was no link, or no room on it.",
                     meter.sendFailuresTo(peer),
                     "To",
                     to);
-            list.histogram(
+            text.histogram(
                     "tenure_network_peer_round_trip_time_seconds", "Pings, one in two seconds.", durations, "To", to);
         });
     }
 
-    private static void addClients(MetricList list, GatewayMeter meter) {
-        list.counter(
+    private static void addClients(MetricText text, GatewayMeter meter) {
+        text.counter(
                 "tenure_server_proposals_failed",
                 "Writes that the leader refused, or whose outcome it could not tell.",
                 meter.failedWrites());
-        list.counter("tenure_mvcc_put", "Values that this node was asked to write as leader.", meter.sets());
-        list.counter("tenure_mvcc_delete", "Keys that it was asked to delete.", meter.deletes());
-        list.counter("tenure_mvcc_txn", "Transactions, which all writes but plain ones are.", meter.transactions());
-        list.counter(
+        text.counter("tenure_mvcc_put", "Values that this node was asked to write as leader.", meter.sets());
+        text.counter("tenure_mvcc_delete", "Keys that it was asked to delete.", meter.deletes());
+        text.counter("tenure_mvcc_txn", "Transactions, which all writes but plain ones are.", meter.transactions());
+        text.counter(
                 "tenure_watch_resyncs",
                 "Watchers who were told that the log does not reach back to their place.",
                 meter.watchResyncs());
-        list.counter(
+        text.counter(
                 "tenure_network_client_grpc_received_bytes",
                 "On the client and Redis ports; the name is etcd's.",
                 meter.traffic().receivedBytes());
-        list.counter(
+        text.counter(
                 "tenure_network_client_grpc_sent_bytes",
                 "On the client and Redis ports; the name is etcd's.",
                 meter.traffic().sentBytes());
         for (Outcome outcome : Outcome.values()) {
             if (outcome != Outcome.UNRECOGNIZED && outcome != Outcome.OUTCOME_UNSPECIFIED) {
-                list.counter(
+                text.counter(
                         "tenure_requests",
                         "Answers to clients, forwarding nodes among them.",
                         meter.replies(outcome),
@@ -195,13 +194,13 @@ final class NodeMetrics {
         }
     }
 
-    private static void addReads(MetricList list, GatewayMeter meter) {
+    private static void addReads(MetricText text, GatewayMeter meter) {
         long all = 0;
         for (ReadMode mode : ReadMode.values()) {
             for (GatewayMeter.ReadEnd end : GatewayMeter.ReadEnd.values()) {
                 if (mode != ReadMode.UNRECOGNIZED) {
                     long reads = meter.reads(mode, end);
-                    list.counter(
+                    text.counter(
                             "tenure_reads",
                             "Reads and pages of scans.",
                             reads,
@@ -213,7 +212,7 @@ final class NodeMetrics {
                 }
             }
         }
-        list.counter("tenure_mvcc_range", "Reads and pages of scans, of any mode and outcome.", all);
+        text.counter("tenure_mvcc_range", "Reads and pages of scans, of any mode and outcome.", all);
     }
 
     private static int one(boolean isSo) {

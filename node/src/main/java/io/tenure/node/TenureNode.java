@@ -1,6 +1,5 @@
 package io.tenure.node;
 
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tenure.disk.DiskFullException;
 import io.tenure.folder.DamagedException;
 import io.tenure.folder.JournalException;
@@ -134,7 +133,7 @@ public final class TenureNode implements NodeProcess {
         }
 
         @Override
-        public MetricSnapshots metrics() {
+        public String metrics() {
             return metrics.read(open().map(NodeRun.Open::assembly).orElse(null), isRepairing());
         }
     }
