@@ -3,19 +3,20 @@ package io.tenure.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
 
 final class SlowWritesTest {
     private static final long MILLI = 1_000_000;
 
     @Test
     void onlyForcesOfTheSameTimeExcuseAWrite(@TempDir Path folder) throws Exception {
-        try (SlowWrites slow = new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
+        try (SlowWrites slow =
+                new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
             long later = System.nanoTime() + 3_600_000 * MILLI;
             slow.forced(later - 900 * MILLI, later - 500 * MILLI);
             slow.forced(later - 50 * MILLI, later + 120 * MILLI);
@@ -41,7 +42,8 @@ final class SlowWritesTest {
         };
         new Thread(idle, "tenure-journal").start();
         named.join();
-        try (SlowWrites slow = new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
+        try (SlowWrites slow =
+                new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
             long later = System.nanoTime() + 3_600_000 * MILLI;
             slow.looked(later - 10 * MILLI, later + 20 * MILLI, true, true);
             slow.looked(later + 20 * MILLI, later + 50 * MILLI, false, true);

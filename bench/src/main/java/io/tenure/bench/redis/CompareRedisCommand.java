@@ -6,6 +6,7 @@ import io.tenure.bench.compare.Machine;
 import io.tenure.bench.compare.ShutdownHooks;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
     private Path data;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "of Tenure's nodes (${DEFAULT-VALUE})")
-    private String jvmOptions = CompareCommand.JVM_OPTIONS;
+    private String jvmOptions = CompareCommand.JVM_OPTIONS + " " + JvmOptions.SHORT_COMPILES;
 
     @Spec
     private CommandSpec spec;

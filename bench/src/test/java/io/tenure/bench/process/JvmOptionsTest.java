@@ -11,9 +11,15 @@ final class JvmOptionsTest {
     @Test
     void aNodeAloneHasThoseOfItsDeployment() throws Exception {
         String options = String.join(" ", JvmOptions.deployed(1));
-        assertThat(lines("deploy/ssh/cluster.sh")).contains("short_pauses=\"" + JvmOptions.SHORT_PAUSES + "\"");
         assertThat(lines("deploy/ssh/cluster.sh"))
-                .contains("jvm=\"" + options.replace(JvmOptions.SHORT_PAUSES, "$short_pauses") + "\"");
+                .contains(
+                        "short_pauses=\"" + JvmOptions.SHORT_PAUSES + "\"",
+                        "short_compiles=\"" + JvmOptions.SHORT_COMPILES + "\"");
+        assertThat(lines("deploy/ssh/cluster.sh"))
+                .contains("jvm=\""
+                        + options.replace(JvmOptions.SHORT_PAUSES, "$short_pauses")
+                                .replace(JvmOptions.SHORT_COMPILES, "$short_compiles")
+                        + "\"");
         assertThat(lines("deploy/docker/Dockerfile")).contains("ENV TENURE_JVM=\"" + options + "\"");
         assertThat(lines("deploy/systemd/tenure@.service")).contains("Environment=\"TENURE_JVM=" + options + "\"");
     }
@@ -23,7 +29,7 @@ final class JvmOptionsTest {
         String options = String.join(" ", JvmOptions.deployed(3));
         assertThat(options)
                 .isEqualTo("-XX:InitialRAMPercentage=3 -XX:MaxRAMPercentage=13 -XX:+ExitOnOutOfMemoryError "
-                        + JvmOptions.SHORT_PAUSES);
+                        + JvmOptions.SHORT_PAUSES + " " + JvmOptions.SHORT_COMPILES);
         assertThat(lines("deploy/docker/compose.yaml")).contains("      TENURE_JVM: \"" + options + "\"");
     }
 
