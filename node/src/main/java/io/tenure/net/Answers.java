@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
@@ -185,7 +186,7 @@ final class Answers {
         };
     }
 
-    ClientReply nodeStatus(long requestId) {
+    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites) {
         NodeStatus status = status();
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
@@ -199,6 +200,7 @@ final class Answers {
                 .setLastIndex(status.lastIndex())
                 .setCommitIndex(status.commitIndex())
                 .setAppliedIndex(store.appliedIndex())
+                .addAllSlowWrites(slowWrites)
                 .setTrouble(joined(trouble(status), refusal.get()));
         if (status.timing() != null) {
             told.setTiming(timing(status.timing()));

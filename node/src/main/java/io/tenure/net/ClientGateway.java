@@ -61,9 +61,15 @@ public final class ClientGateway implements Stage {
     private final Watches watches;
     private final ClientOrigins origins;
     private final GatewayMeter meter = new GatewayMeter();
+    private final FlightRecorder recorder;
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
     private final List<Client> answered = new ArrayList<>();
     private final Consumer<Answer> onAnswer = this::onAnswer;
+
+    /** Read once for all requests of a read, and for all answers of a turn. */
+    private long nowNanos;
+
+    private boolean isNowKnown;
 
     /** A connected client. Made by {@link #connect}. */
     public static final class Client {
@@ -99,6 +105,7 @@ public final class ClientGateway implements Stage {
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
         this.watches = new Watches(seams.history(), seams.store(), seams.clock(), this::isCurrent);
+        this.recorder = new FlightRecorder(cluster.clientAddresses().keySet());
         this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
     }
 
@@ -163,6 +170,7 @@ public final class ClientGateway implements Stage {
     /** What could be read at once has been delivered. */
     public void onReadComplete(Client client) {
         comparePrefetch.onEnd();
+        isNowKnown = false;
         if (!client.closed) {
             client.connection.flush();
         }
@@ -231,6 +239,11 @@ public final class ClientGateway implements Stage {
     /** What it has counted. */
     public GatewayMeter meter() {
         return meter;
+    }
+
+    /** Where the time of slow writes went. */
+    public FlightRecorder recorder() {
+        return recorder;
     }
 
     /** The applier reads them, between two batches. */
@@ -374,7 +387,7 @@ public final class ClientGateway implements Stage {
             client.reads = 0;
             client.writes = 0;
         }
-        client.connection.send(answers.nodeStatus(id));
+        client.connection.send(answers.nodeStatus(id, request.getSlowWrites() ? recorder.slowest(now()) : List.of()));
     }
 
     private void onOpenSession(Client client, long id) {
@@ -397,8 +410,16 @@ public final class ClientGateway implements Stage {
         return answers.status().role() == Role.LEADER;
     }
 
+    private long now() {
+        if (!isNowKnown) {
+            nowNanos = seams.clock().nanoTime();
+            isNowKnown = true;
+        }
+        return nowNanos;
+    }
+
     private long take(Client client, long id, Tickets.Kind kind) {
-        long ticket = tickets.take(client, id, kind);
+        long ticket = tickets.take(client, id, kind, now());
         if (ticket == Tickets.NONE) {
             refuseBusy(client, id, "all " + limits.ticketsMax() + " places for requests are taken");
         }
@@ -452,6 +473,8 @@ public final class ClientGateway implements Stage {
     /** Sends the answers that have come in, one flush a client. */
     @Override
     public int doWork() {
+        isNowKnown = false;
+        seams.commitTimes().drain(tickets::setTimes, REPLIES_A_TURN_MAX);
         int count = seams.replies().drain(onAnswer, REPLIES_A_TURN_MAX);
         boolean watchesHaveMore = watches.turn();
         for (int i = 0; i < answered.size(); i++) {
@@ -465,6 +488,7 @@ public final class ClientGateway implements Stage {
         if (count > 0) {
             resumePaused();
         }
+        isNowKnown = false;
         return count == REPLIES_A_TURN_MAX || watchesHaveMore ? 1 : 0;
     }
 
@@ -493,7 +517,7 @@ public final class ClientGateway implements Stage {
         } else if (slot >= 0) {
             Client client = tickets.client(slot);
             long requestId = tickets.requestId(slot);
-            tickets.release(slot);
+            releaseDone(slot);
             if (!client.closed) {
                 client.connection.sendWritten(requestId, answers.nodeId(), done.term(), done.leader(), write.index());
                 noteAnswered(client);
@@ -508,13 +532,18 @@ public final class ClientGateway implements Stage {
         }
         Client client = tickets.client(slot);
         long requestId = tickets.requestId(slot);
-        tickets.release(slot);
+        releaseDone(slot);
         if (!judged.verdict().isOneSet()) {
             send(client, Answers.judged(requestId, answers.nodeId(), judged));
         } else if (!client.closed) {
             client.connection.sendJudgedSet(requestId, answers.nodeId(), judged);
             noteAnswered(client);
         }
+    }
+
+    private void releaseDone(int slot) {
+        recorder.onAnswered(tickets.arrivedAtNanos(slot), tickets.times(slot), now());
+        tickets.release(slot);
     }
 
     private void onReply(Reply reply) {

@@ -2,6 +2,7 @@ package io.tenure.net;
 
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Clock;
+import io.tenure.handoff.CommitTimes;
 import io.tenure.handoff.Doorbell;
 import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Inbox;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param refusal why a peer does not let this node in; empty if none says so
  * @param numbers what status answers tell besides, by name; read on the gateway's thread
  * @param history committed entries, for watches
+ * @param commitTimes how some writes have fared in the core, each told before it is answered
  */
 public record GatewaySeams(
         ClientRing ring,
@@ -43,4 +45,5 @@ public record GatewaySeams(
         PlacementBoard board,
         Supplier<String> refusal,
         Map<String, LongSupplier> numbers,
-        HistoryFeed history) {}
+        HistoryFeed history,
+        Inbox<CommitTimes> commitTimes) {}

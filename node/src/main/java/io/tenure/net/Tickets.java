@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.tenure.handoff.CommitTimes;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.Arrays;
 
@@ -36,6 +37,8 @@ final class Tickets {
     private final Kind[] kinds;
     private final Shape[] shapes;
     private final ReadMode[] modes;
+    private final long[] arrivedAtNanos;
+    private final CommitTimes[] times;
     private final long[] uses;
     private final int[] free;
     private int freeCount;
@@ -49,6 +52,8 @@ final class Tickets {
         kinds = new Kind[ticketsMax];
         shapes = new Shape[ticketsMax];
         modes = new ReadMode[ticketsMax];
+        arrivedAtNanos = new long[ticketsMax];
+        times = new CommitTimes[ticketsMax];
         uses = new long[ticketsMax];
         free = new int[ticketsMax];
         Arrays.setAll(free, i -> ticketsMax - 1 - i);
@@ -60,7 +65,7 @@ final class Tickets {
     }
 
     /** Takes a ticket for the request, or {@link #NONE}. */
-    long take(ClientGateway.Client client, long requestId, Kind kind) {
+    long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos) {
         if (freeCount == 0) {
             return NONE;
         }
@@ -68,6 +73,7 @@ final class Tickets {
         clients[slot] = client;
         requestIds[slot] = requestId;
         kinds[slot] = kind;
+        arrivedAtNanos[slot] = nowNanos;
         client.tickets++;
         return uses[slot] << SLOT_BITS | slot;
     }
@@ -110,10 +116,28 @@ final class Tickets {
         modes[find(ticket)] = mode;
     }
 
+    long arrivedAtNanos(int slot) {
+        return arrivedAtNanos[slot];
+    }
+
+    /** Null unless the core has timed it. */
+    CommitTimes times(int slot) {
+        return times[slot];
+    }
+
+    /** Dropped if its ticket waits no more. */
+    void setTimes(CommitTimes told) {
+        int slot = find(told.ticket());
+        if (slot >= 0) {
+            times[slot] = told;
+        }
+    }
+
     /** Gives the slot back. */
     void release(int slot) {
         clients[slot].tickets--;
         clients[slot] = null;
+        times[slot] = null;
         uses[slot] = (uses[slot] + 1) & (Long.MAX_VALUE >>> SLOT_BITS);
         free[freeCount++] = slot;
     }

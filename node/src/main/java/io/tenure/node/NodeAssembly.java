@@ -42,7 +42,6 @@ import io.tenure.peer.KnownPeer;
 import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
-import io.tenure.peer.PeerSender;
 import io.tenure.protocol.Limits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Freshness;
@@ -175,7 +174,9 @@ final class NodeAssembly {
                 freshness,
                 store,
                 disk,
-                time);
+                time,
+                // Rings nobody: the answer that follows does.
+                new Inbox<>(RaftRings.APPLY_BATCHES_MAX, () -> {}));
         raftAgent = raftAgent(settings, seams, emptyMembers, sessions, replay, rings);
 
         LogAgent.SnapshotSeams snapshotSeams = snapshotSeams(settings, seams, writtenSnapshots, received);
@@ -183,7 +184,7 @@ final class NodeAssembly {
         logAgent = logAgent(settings, seams, persists, diskTasks, snapshotSeams, peerSeams);
         snapshotStage = snapshotStage(settings, seams, snapshotTasks, writtenSnapshots);
         scrubStage = scrubStage(settings, seams);
-        gateway = gateway(settings, seams, clients, replies, rings.sender());
+        gateway = gateway(settings, seams, rings);
     }
 
     private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
@@ -361,26 +362,26 @@ final class NodeAssembly {
         }
     }
 
-    private ClientGateway gateway(
-            Settings settings, Seams seams, ClientRing clients, Inbox<Answer> replies, PeerSender peers) {
+    private ClientGateway gateway(Settings settings, Seams seams, RaftRings rings) {
         SettingsLimits limits = settings.limits();
         return new ClientGateway(
                 clusterView(settings),
                 new LeaseRead(lease::get, store, seams.clock(), KeyHash::of),
                 new GatewaySeams(
-                        clients,
+                        rings.clients(),
                         raftBell,
                         this::offerTransfer,
-                        replies,
+                        rings.replies(),
                         status::get,
                         freshness::get,
                         settings.clockDriftMax(),
                         store,
                         seams.clock(),
                         board,
-                        peers::refusal,
+                        rings.sender()::refusal,
                         numbers(),
-                        history),
+                        history,
+                        rings.commitTimes()),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Durations;
 import io.tenure.handoff.NodeStatus;
+import io.tenure.net.FlightRecorder;
 import io.tenure.net.GatewayMeter;
 import io.tenure.node.settings.Settings;
 import io.tenure.protocol.proto.Outcome;
@@ -61,6 +62,7 @@ final class NodeMetrics {
             addPeers(text, assembly.raftMeter());
             addClients(text, assembly.gateway().meter());
             addReads(text, assembly.gateway().meter());
+            addWrites(text, assembly.gateway().recorder());
         }
         return text.build();
     }
@@ -213,6 +215,30 @@ final class NodeMetrics {
             }
         }
         text.counter("tenure_mvcc_range", "Reads and pages of scans, of any mode and outcome.", all);
+    }
+
+    private void addWrites(MetricText text, FlightRecorder recorder) {
+        text.histogram(
+                "tenure_write_duration_seconds",
+                "From reading a write to its answer, of those that were done.",
+                recorder.writes());
+        for (int member : settings.memberIds()) {
+            text.counter(
+                    "tenure_slow_writes",
+                    "Of the slowest hundredth, by the member whose disk completed the majority.",
+                    recorder.closedBy(member),
+                    "closed_by",
+                    Integer.toString(member));
+        }
+        String name = "tenure_slow_write_seconds";
+        String help = "Where the time of the slowest hundredth went.";
+        text.counter(name, help, recorder.queueNanos() / NANOS_PER_SECOND, "stage", "queue");
+        text.counter(name, help, recorder.commitNanos() / NANOS_PER_SECOND, "stage", "commit");
+        text.counter(name, help, recorder.applyNanos() / NANOS_PER_SECOND, "stage", "apply");
+        text.counter(
+                "tenure_slow_write_own_force_seconds",
+                "For how much of their commit this node's own disk did not have them.",
+                recorder.ownForceNanos() / NANOS_PER_SECOND);
     }
 
     private static int one(boolean isSo) {

@@ -98,7 +98,12 @@ final class RaftAgent implements Stage {
         this.rings = rings;
         this.listener = listener;
         this.requests = new ClientRequests(raft, sessions, rings.store(), rules, clock, this::step, replies::add);
-        meter = new RaftMeter(raft, rules.self(), rules.members(), placement.roundTrips());
+        meter = new RaftMeter(
+                raft,
+                rules.self(),
+                rules.members(),
+                placement.roundTrips(),
+                new CommitTimer(rings.commitTimes()::offer));
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, rings.store().appliedIndex());
         raft.step(clock.nanoTime(), rings.applied(appliedIndex));
@@ -286,7 +291,7 @@ final class RaftAgent implements Stage {
     private void handOver(Output output) {
         publishLease();
         publishStatus();
-        meter.endTurn(now, publishedLease, output.events());
+        meter.endTurn(now, publishedLease, output);
         for (Event event : output.events()) {
             if (event.kind().isStatement()) {
                 listener.event(event);

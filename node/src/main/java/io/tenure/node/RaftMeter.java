@@ -4,6 +4,7 @@ import io.tenure.handoff.Durations;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
+import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What is counted of the core, by looking at what goes in and comes out. The raft agent's thread counts, without allocating; any may
+ * What is counted of the core, by looking at what goes in and comes out. The raft agent's thread counts, without allocating but for a {@link CommitTimer}; any may
  * read, and sees counts that are a moment old.
  */
 final class RaftMeter {
@@ -30,6 +31,7 @@ final class RaftMeter {
     }
 
     private final Raft raft;
+    private final CommitTimer timer;
     private final int self;
     private final int[] members;
     private final SortedMap<Integer, Durations> roundTrips;
@@ -53,7 +55,8 @@ final class RaftMeter {
     private long waitsSinceNanos;
     private volatile boolean isRejoining;
 
-    RaftMeter(Raft raft, int self, List<Integer> members, SortedMap<Integer, Durations> roundTrips) {
+    RaftMeter(Raft raft, int self, List<Integer> members, SortedMap<Integer, Durations> roundTrips, CommitTimer timer) {
+        this.timer = timer;
         this.raft = raft;
         this.self = self;
         this.members = members.stream().mapToInt(Integer::intValue).sorted().toArray();
@@ -83,6 +86,7 @@ final class RaftMeter {
             return;
         }
         if (input instanceof Input.Persisted) {
+            timer.onForced(turnNanos, raft.durableIndex());
             onDurable(self, raft.durableIndex());
         } else if (input instanceof Input.Receive received
                 && received.message() instanceof Message.AppendEntryReply reply
@@ -102,7 +106,10 @@ final class RaftMeter {
         for (long candidate : durableIndexes) {
             majorityIndex = candidate > majorityIndex && isOnMajority(candidate) ? candidate : majorityIndex;
         }
-        commitsClosed[place] += majorityIndex > before ? 1 : 0;
+        if (majorityIndex > before) {
+            commitsClosed[place]++;
+            timer.onMajority(member, majorityIndex);
+        }
     }
 
     private boolean isOnMajority(long index) {
@@ -121,12 +128,17 @@ final class RaftMeter {
                 : 0;
     }
 
-    void endTurn(long now, Lease lease, List<Event> events) {
+    void endTurn(long now, Lease lease, Output output) {
+        List<Event> events = output.events();
         if (raft.leader() != Raft.NO_LEADER && raft.currentTerm() != ledTerm) {
             ledTerm = raft.currentTerm();
             leaderChanges++;
             Arrays.fill(durableIndexes, 0);
             majorityIndex = 0;
+            timer.reset(raft.log().lastIndex());
+        }
+        if (raft.role() == Role.LEADER) {
+            timer.endTurn(now, raft.log().lastIndex(), raft.commitIndex(), output.ready());
         }
         if (hadLease && lease == null) {
             leaseGaps.get(gap(events))[0]++;

@@ -2,6 +2,7 @@ package io.tenure.node;
 
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
+import io.tenure.handoff.CommitTimes;
 import io.tenure.handoff.DiskSpace;
 import io.tenure.handoff.Inbox;
 import io.tenure.handoff.NodeStatus;
@@ -41,6 +42,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param store what readers see, and what it takes of memory
  * @param disk how much room the disk has, as last told
  * @param time cluster time, for the journal to note
+ * @param commitTimes for the flight recorder; what finds no room is left out
  */
 record RaftRings(
         PeerInbox peers,
@@ -60,7 +62,8 @@ record RaftRings(
         AtomicReference<Freshness> freshness,
         StateMachine store,
         AtomicReference<DiskSpace> disk,
-        TimeNote time) {
+        TimeNote time,
+        Inbox<CommitTimes> commitTimes) {
     /** Messages of one peer that wait; a leader has at most half as many with entries in flight. */
     static final int PEER_MESSAGES_MAX = 512;
 

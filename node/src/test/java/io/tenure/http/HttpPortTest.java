@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.client.WriteResult;
 import io.tenure.node.ClusterWithPorts;
 import io.tenure.redis.RespClient;
 import java.io.IOException;
@@ -236,6 +237,7 @@ final class HttpPortTest {
                 "tenure_mvcc_txn_total",
                 "tenure_reads_total",
                 "tenure_commit_closed_by_total",
+                "tenure_write_duration_seconds_count",
                 "tenure_server_proposals_committed_total",
                 "tenure_disk_wal_fsync_duration_seconds_count",
                 "tenure_network_client_grpc_sent_bytes_total");
@@ -259,6 +261,21 @@ final class HttpPortTest {
         assertThat(metric(leader, "tenure_lease_gaps_total{cause=\"transfer\"}"))
                 .isEqualTo(gaps + 1);
         assertThat(metric(leader, "tenure_server_is_leader")).isZero();
+    }
+
+    @Test
+    void theWayOfAWriteIsRecorded(@TempDir Path other) throws Exception {
+        try (ClusterWithPorts pair = new ClusterWithPorts(other, 2, "")) {
+            long beginNanos = System.nanoTime();
+            WriteResult write = pair.client().set("only", "1");
+            Duration waited = Duration.ofNanos(System.nanoTime() - beginNanos);
+            assertThat(pair.client().slowWrites()).singleElement().satisfies(slow -> {
+                assertThat(slow.node()).isEqualTo(pair.leader());
+                assertThat(slow.index()).isEqualTo(write.index());
+                assertThat(slow.total()).isLessThan(waited);
+                assertThat(slow.ownForce().orElseThrow()).isPositive().isLessThanOrEqualTo(slow.commit());
+            });
+        }
     }
 
     @Test

@@ -120,7 +120,8 @@ final class GatewayFixture {
                 board,
                 () -> "",
                 Map.of("answers", () -> 42),
-                new HistoryFeed(2 << 20, () -> {}, () -> {}));
+                new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                new Inbox<>(2, () -> {}));
         gateway = new ClientGateway(
                 CLUSTER,
                 leaseRead,

@@ -253,7 +253,8 @@ final class RaftAgentTest {
                 new AtomicReference<>(),
                 new StateMachine(),
                 new AtomicReference<>(DiskSpace.UNKNOWN),
-                new TimeNote(TimeReading.ZERO, () -> {}));
+                new TimeNote(TimeReading.ZERO, () -> {}),
+                new Inbox<>(16, () -> {}));
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
         return new RaftAgent(

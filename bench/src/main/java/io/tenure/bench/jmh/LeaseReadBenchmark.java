@@ -106,7 +106,8 @@ public class LeaseReadBenchmark extends Forked {
                         new PlacementBoard(),
                         () -> "",
                         Map.of(),
-                        new HistoryFeed(2 << 20, () -> {}, () -> {})),
+                        new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        new Inbox<>(2, () -> {})),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
                 (operation, key, value) -> {});
         client = gateway.connect(answer);
