@@ -190,7 +190,7 @@ public final class Kv implements Callable<Integer> {
     public Integer call() {
         throw new ParameterException(
                 spec.commandLine(),
-                "say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, placement, transfer, shell or help");
+                "say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, slow, placement, transfer, shell or help");
     }
 
     @Command(
@@ -517,6 +517,12 @@ public final class Kv implements Callable<Integer> {
     @Command(name = "status", description = "Shows how each node sees itself. Done if one of them answers.")
     int status() {
         return Answers.printStatus(out, format, client().status()) ? DONE : NOT_DONE;
+    }
+
+    @Command(name = "slow", description = "Shows the slowest writes of late, and where their time went at the leader.")
+    int slow() {
+        SlowTable.print(out, format, client().slowWrites());
+        return DONE;
     }
 
     @Command(

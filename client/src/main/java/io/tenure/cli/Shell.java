@@ -39,6 +39,7 @@ final class Shell {
             "ttl",
             "delete-prefix",
             "status",
+            "slow",
             "placement",
             "transfer",
             "help");
@@ -185,7 +186,7 @@ final class Shell {
         }
         if (words.equals(List.of("help"))) {
             out.println("set KEY VALUE | set KEY --file FILE | get KEY [--read=lease|quorum|follower|session |"
-                    + " --max-staleness=2s] | status | placement | transfer [NODE] | help COMMAND | exit");
+                    + " --max-staleness=2s] | status | slow | placement | transfer [NODE] | help COMMAND | exit");
             out.println(
                     "scan [PREFIX] | watch [PREFIX] --for TIME | delete-prefix PREFIX | expire KEY TIME | ttl KEY; set takes --ttl TIME");
             out.println(
@@ -236,6 +237,7 @@ final class Shell {
                                 "ttl",
                                 "delete-prefix",
                                 "status",
+                                "slow",
                                 "placement",
                                 "transfer",
                                 "help",

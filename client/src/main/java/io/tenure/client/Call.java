@@ -353,15 +353,17 @@ abstract class Call<T> {
     /** A question to one node. Ends with what the node says or with a {@link Result.Failed}. */
     static final class Status extends Call<Result> {
         private final String address;
+        private final boolean wantsSlowWrites;
 
-        Status(String address, long deadlineNanos) {
+        Status(String address, boolean wantsSlowWrites, long deadlineNanos) {
             super(deadlineNanos);
+            this.wantsSlowWrites = wantsSlowWrites;
             this.address = address;
         }
 
         @Override
         long start(RequestLogic logic, long now) {
-            return logic.status(now, address, deadlineNanos);
+            return logic.status(now, address, wantsSlowWrites, deadlineNanos);
         }
 
         @Override

@@ -3,16 +3,15 @@ package io.tenure.client;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.client.logic.Action;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.ClientLink;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
 import java.net.InetSocketAddress;
@@ -38,14 +37,13 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the request logic on one event loop: brings calls and answers in, carries actions out, flushes once a turn. */
 final class ClientLoop implements ClientLink.Listener {
-    private static final long CLOSE_SECONDS_MAX = 5;
     private static final String CLOSED = "the client was closed";
 
     private static final Logger log = LoggerFactory.getLogger(ClientLoop.class);
 
     private final ClientOptions options;
     private final long startNanos = System.nanoTime();
-    private final EventLoopGroup group;
+    private final ClientThread thread;
     private final EventLoop loop;
     private final Bootstrap bootstrap;
     /** Looks names up, which blocks. Without threads while all addresses are numbers. */
@@ -70,20 +68,25 @@ final class ClientLoop implements ClientLink.Listener {
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
-    ClientLoop(ClientOptions options) {
+    ClientLoop(ClientOptions options, ClientThread thread) {
         this.options = options;
-        Transport transport = options.nativeTransport() ? Transport.best() : Transport.NIO;
-        group = transport.newGroup(1, new DefaultThreadFactory("tenure-client", true));
-        loop = group.next();
+        this.thread = thread;
+        loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
         bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(transport.channel())
+                .channel(thread.transport().channel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis()));
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
+        thread.join(this);
+    }
+
+    /** For other clients to share. */
+    ClientThread thread() {
+        return thread;
     }
 
     /** Nanoseconds since this client was made. */
@@ -315,21 +318,27 @@ final class ClientLoop implements ClientLink.Listener {
         guarded(this::carryOut);
     }
 
-    /** Ends all calls and the thread, and waits for that unless the loop itself calls. */
+    /** Ends all calls, and the thread if no other client has it; waits for that unless the loop itself calls. */
     void close() {
         closed = true;
+        Future<?> ended;
         try {
-            loop.execute(() -> guarded(() -> {
-                logic.close(now(), CLOSED);
-                takeCalls();
-                resolvers.shutdownNow();
-            }));
+            ended = loop.submit(() -> guarded(this::end));
         } catch (RejectedExecutionException e) {
             refuseInbox();
+            ended = loop.terminationFuture();
         }
-        var terminated = group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-        if (!loop.inEventLoop() && terminated.awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+        if (thread.leave(this, ended)) {
             refuseInbox();
+        }
+    }
+
+    private void end() {
+        logic.close(now(), CLOSED);
+        takeCalls();
+        resolvers.shutdownNow();
+        if (wake != null) {
+            wake.cancel(false);
         }
     }
 }

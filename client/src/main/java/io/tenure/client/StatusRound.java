@@ -6,41 +6,58 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Placement;
 import io.tenure.protocol.proto.Timing;
 import io.tenure.protocol.proto.Waits;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks the addresses that the user named, then those members that the answers name and that have not answered yet. */
 final class StatusRound {
     private final ClientLoop loop;
     private final List<String> addresses;
+    private final boolean wantsSlowWrites;
     private final long deadlineNanos;
     /** By address, in the order in which they were asked. */
     private final Map<String, Call.Status> calls = new LinkedHashMap<>();
 
-    StatusRound(ClientLoop loop, List<String> addresses) {
+    private StatusRound(ClientLoop loop, List<String> addresses, boolean wantsSlowWrites) {
         this.loop = loop;
         this.addresses = addresses;
+        this.wantsSlowWrites = wantsSlowWrites;
         deadlineNanos = loop.deadlineNanos();
     }
 
-    CompletableFuture<ClusterStatus> start() {
+    static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
+        return new StatusRound(loop, addresses, false).start().thenApply(StatusRound::summary);
+    }
+
+    static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {
+        return new StatusRound(loop, addresses, true).start().thenApply(StatusRound::slowest);
+    }
+
+    private CompletableFuture<Map<String, Result>> start() {
         CompletableFuture<Void> first = ask(addresses);
         // A node that is gone takes all the time there is: the others don't wait for it.
         return loop.orAttempt(first)
                 .thenCompose(nothing -> ask(unheard(results())))
                 .thenCompose(nothing -> first)
-                .thenApply(nothing -> summary(results()));
+                // One that was only slow may be the first to name the others.
+                .thenCompose(nothing -> ask(unheard(results())))
+                .thenApply(nothing -> results());
     }
 
     private CompletableFuture<Void> ask(List<String> asked) {
         for (String address : asked) {
-            Call.Status call = new Call.Status(address, deadlineNanos);
+            Call.Status call = new Call.Status(address, wantsSlowWrites, deadlineNanos);
             calls.put(address, call);
             loop.submit(call);
         }
@@ -120,6 +137,42 @@ final class StatusRound {
                 ? Optional.empty()
                 : Optional.of(placement(leader.getPlacement()));
         return new ClusterStatus(cluster, leaderId, nodes, placement);
+    }
+
+    private static List<SlowWrite> slowest(Map<String, Result> results) {
+        // A node may have answered under two addresses.
+        Map<Integer, NodeStatus> nodes = new HashMap<>();
+        Set<String> reasons = new LinkedHashSet<>();
+        for (Result result : results.values()) {
+            if (result instanceof Result.Status answer) {
+                nodes.put(answer.status().getNodeId(), answer.status());
+            } else if (result instanceof Result.Failed failed) {
+                reasons.add(failed.reason());
+            }
+        }
+        if (nodes.isEmpty()) {
+            throw new NotDoneException("not done: no node has answered: " + String.join("; ", reasons), -1, -1, null);
+        }
+        return nodes.values().stream()
+                .flatMap(node -> node.getSlowWritesList().stream().map(told -> slowWrite(node.getNodeId(), told)))
+                .sorted(Comparator.comparing(SlowWrite::total).reversed())
+                .toList();
+    }
+
+    private static SlowWrite slowWrite(int node, io.tenure.protocol.proto.SlowWrite told) {
+        return new SlowWrite(
+                node,
+                Duration.ofMillis(told.getAgeMillis()),
+                told.getIndex(),
+                micros(told.getQueueMicros()),
+                micros(told.getCommitMicros()),
+                micros(told.getApplyMicros()),
+                told.hasOwnForceMicros() ? Optional.of(micros(told.getOwnForceMicros())) : Optional.empty(),
+                told.getClosedBy());
+    }
+
+    private static Duration micros(long micros) {
+        return Duration.of(micros, ChronoUnit.MICROS);
     }
 
     private static OptionalInt idOf(String address, Map<Integer, String> members) {

@@ -39,14 +39,25 @@ public final class TenureClient implements AutoCloseable {
     private final ClientOptions options;
     private final ClientLoop loop;
 
-    private TenureClient(ClientOptions options) {
+    private TenureClient(ClientOptions options, ClientThread thread) {
         this.options = options;
-        loop = new ClientLoop(options);
+        loop = new ClientLoop(options, thread);
     }
 
     /** Makes a client, without waiting for a connection. */
     public static TenureClient connect(ClientOptions options) {
-        return new TenureClient(Objects.requireNonNull(options, "options is null"));
+        Objects.requireNonNull(options, "options is null");
+        return new TenureClient(options, new ClientThread(options.nativeTransport()));
+    }
+
+    /**
+     * Makes a client with a session and connections of its own that shares this one's thread, and so its transport: many of them in one
+     * process cost fewer wake-ups. Each is closed by itself, in any order. A callback that is slow holds up all of them.
+     *
+     * @throws IllegalStateException if all clients of the thread are closed
+     */
+    public TenureClient connectAnother(ClientOptions otherOptions) {
+        return new TenureClient(Objects.requireNonNull(otherOptions, "otherOptions is null"), loop.thread());
     }
 
     /** Makes a client with the usual options for {@code "host:port,host:port"}. */
@@ -223,6 +234,19 @@ public final class TenureClient implements AutoCloseable {
     /** Asks every node how it sees itself. Unreachable nodes are listed as such. */
     public ClusterStatus status() {
         return await(statusAsync(), (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
+    }
+
+    /**
+     * Asks every node where the time of its slowest writes went. Each keeps the slowest of each of the last 600 seconds in which it had
+     * any, and tells 20 at most; one that is unreachable, or of a release that keeps none, is left out.
+     *
+     * @return the slowest first
+     * @throws NotDoneException if no node answers
+     */
+    public List<SlowWrite> slowWrites() {
+        return await(
+                StatusRound.slowWrites(loop, options.addresses()),
+                (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
     }
 
     /**
@@ -463,10 +487,10 @@ public final class TenureClient implements AutoCloseable {
 
     /** Like {@link #status}, without waiting. */
     public CompletableFuture<ClusterStatus> statusAsync() {
-        return new StatusRound(loop, options.addresses()).start();
+        return StatusRound.status(loop, options.addresses());
     }
 
-    /** Ends every call under way, each with what is known of it, closes all connections and stops the thread. */
+    /** Ends every call under way, each with what is known of it, closes all connections, and stops the thread unless it is shared. */
     @Override
     public void close() {
         loop.close();

@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Placement;
+import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -144,6 +145,32 @@ class KvTest {
     }
 
     @Test
+    void slowTellsWhereTheTimeWentAtEachNode() {
+        assertThat(kv("slow")).isZero();
+        assertThat(out).hasToString("no node that has answered tells of a write since its start\n");
+        SlowWrite.Builder told =
+                SlowWrite.newBuilder().setAgeMillis(61_500).setQueueMicros(20).setApplyMicros(300);
+        cluster.slowWrites.put(
+                0, told.setIndex(7).setCommitMicros(4_000).setClosedBy(2).build());
+        cluster.slowWrites.put(
+                1,
+                told.setIndex(9).setCommitMicros(81_000).setOwnForceMicros(900).build());
+        assertThat(kv("slow")).isZero();
+        assertThat(out).hasToString("""
+                AGO   LEADER  INDEX  TOTAL MS  QUEUE  COMMIT  APPLY  OWN DISK  WAITED FOR
+                61 s  1       9      81.32     0.02   81.00   0.30   0.90      node 2
+                61 s  0       7      4.32      0.02   4.00    0.30   later     node 2
+                """);
+        assertThat(kv("slow", "-o", "json")).isZero();
+        assertThat(out.toString())
+                .endsWith("{\"leader\":0,\"ageMillis\":61500,\"index\":7,\"totalMillis\":4.32,\"queueMillis\":0.02,"
+                        + "\"commitMillis\":4.0,\"applyMillis\":0.3,\"ownForceMillis\":null,\"closedBy\":2}]}\n");
+        cluster.script = (node, request) -> FakeCluster.SILENCE;
+        assertThat(kv("--timeout", "200ms", "slow")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("kv: not done: ");
+    }
+
+    @Test
     void placementTellsWhatClientsWouldWaitFor() {
         assertThat(kv("placement")).isEqualTo(2);
         assertThat(err).hasToString("kv: not done: no leader has answered that knows the distances\n");
@@ -245,7 +272,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, placement, transfer, shell or help",
+                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, slow, placement, transfer, shell or help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",

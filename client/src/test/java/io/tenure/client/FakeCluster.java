@@ -26,6 +26,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Placement;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.Timing;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ public final class FakeCluster implements AutoCloseable {
     public volatile int leader;
     /** What the leader tells of the nodes as leaders, or null. */
     public volatile Placement placement;
+
+    /** What each node tells if it is asked for its slow writes. */
+    public final Map<Integer, SlowWrite> slowWrites = new ConcurrentHashMap<>();
 
     /** Term of every answer. */
     public volatile long term = 7;
@@ -168,7 +172,7 @@ public final class FakeCluster implements AutoCloseable {
         }
         ClientReply.Builder reply = ClientReply.newBuilder().setOutcome(Outcome.DONE);
         if (request.hasStatus()) {
-            return reply.setStatus(status(node));
+            return reply.setStatus(status(node, request.getStatus().getSlowWrites()));
         }
         if (node != leader) {
             return notLeader();
@@ -217,7 +221,7 @@ public final class FakeCluster implements AutoCloseable {
         });
     }
 
-    private NodeStatus status(int node) {
+    private NodeStatus status(int node, boolean wantsSlowWrites) {
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setNodeId(node)
                 .setClusterId("fake")
@@ -236,6 +240,9 @@ public final class FakeCluster implements AutoCloseable {
                         .setLeaseMillis(350)
                         .setElectionTimeoutMinMillis(400)
                         .setElectionTimeoutMaxMillis(700));
+        if (wantsSlowWrites && slowWrites.containsKey(node)) {
+            status.addSlowWrites(slowWrites.get(node));
+        }
         if (node == leader && placement != null) {
             status.setPlacement(placement);
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -231,6 +232,36 @@ class TenureClientTest {
         client.close();
     }
 
+    private static Thread threadOf(TenureClient client) {
+        // A callback that is added too late runs on the caller's thread.
+        Thread found = Thread.currentThread();
+        while (found.equals(Thread.currentThread())) {
+            found = client.setAsync("a", "1")
+                    .thenApply(done -> Thread.currentThread())
+                    .join();
+        }
+        return found;
+    }
+
+    @Test
+    void clientsThatShareAThreadAreClosedEachByItself() throws InterruptedException {
+        ClientOptions options = ClientOptions.of(cluster.addresses());
+        Thread shared = threadOf(client);
+        try (TenureClient other = client.connectAnother(options)) {
+            assertThat(threadOf(other)).isSameAs(shared);
+            cluster.script = (node, request) -> request.hasGet() ? FakeCluster.SILENCE : null;
+            CompletableFuture<?> read = client.getAsync("a");
+            client.close();
+            client.close();
+            assertThat(read).isCompletedExceptionally();
+            assertThatThrownBy(() -> client.set("a", "2")).isInstanceOf(NotDoneException.class);
+            assertThat(threadOf(other)).isSameAs(shared);
+        }
+        shared.join();
+        await(() -> cluster.connections() == 0);
+        assertThatThrownBy(() -> client.connectAnother(options)).hasMessage("the client was closed");
+    }
+
     @Test
     void aBlockingCallInACallbackIsRefused() {
         CompletableFuture<String> told = client.setAsync("a", "1").handle((done, error) -> {
@@ -290,6 +321,19 @@ class TenureClientTest {
             assertThat(status.nodes().get(2).id()).hasValue(2);
             assertThat(status.nodes().get(2).report()).isEmpty();
             assertThat(status.nodes().get(2).error()).isEqualTo("connection refused");
+        }
+    }
+
+    @Test
+    void statusShowsAllMembersThoughTheOneAddressIsSlow() {
+        Duration attempt = Duration.ofMillis(100);
+        cluster.script = (node, request) -> {
+            LockSupport.parkNanos(node == 0 ? 2 * attempt.toNanos() : 0);
+            return null;
+        };
+        try (TenureClient one =
+                TenureClient.connect(ClientOptions.of(cluster.address(0)).withAttemptTimeout(attempt))) {
+            assertThat(one.status().nodes()).hasSize(3);
         }
     }
 

@@ -65,6 +65,9 @@ final class Operation {
     long stalenessMillisMax;
     /** Of a read that any node may answer: positions of those that could not, since all were tried last. */
     private long triedNodes;
+    /** Of a question for the status. */
+    boolean wantsSlowWrites;
+
     /** Of a probe: what the node is told of the distances measured so far. Null for all others. */
     List<RoundTrip> roundTrips;
 

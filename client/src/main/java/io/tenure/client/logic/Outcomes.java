@@ -56,6 +56,7 @@ final class Outcomes {
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
                 request.setStatus(StatusRequest.newBuilder()
+                        .setSlowWrites(operation.wantsSlowWrites)
                         .addAllRoundTrips(operation.isProbe() ? operation.roundTrips : List.of()));
             case TRANSFER ->
                 request.setTransfer(

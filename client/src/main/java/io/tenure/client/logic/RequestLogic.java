@@ -145,8 +145,14 @@ public final class RequestLogic {
      * @param address host:port; a new one is added to {@link #addresses()}
      */
     public long status(long now, String address, long deadlineNanos) {
+        return status(now, address, false, deadlineNanos);
+    }
+
+    /** The same, with its slowest writes if they are wanted. */
+    public long status(long now, String address, boolean wantsSlowWrites, long deadlineNanos) {
         Node asked = delivery.search.at(address);
         Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
+        operation.wantsSlowWrites = wantsSlowWrites;
         if (asked == null) {
             String reason = "not done: no such address, or too many: " + address;
             delivery.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));
