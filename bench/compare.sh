@@ -3,10 +3,10 @@
 # machine, the same loads, forced to disk, interleaved over rounds. Prints a table and writes it, as Markdown, JSON and PNG.
 #
 #   bench/compare.sh [--rounds N] [--seconds S] [--warmup S]   3 rounds, windows of 10 s after 5 s of warm-up
-#                    [--settle S]             full load before all windows, in which compilers do most of their work; 10
-#                    [--systems A,B,...]      of tenure, aeron, jraft, jraft-quorum, etcd, ratis, zookeeper
-#                    [--workloads A,B,...]    of W1, W64, W1024, R1, R64, C64, C1024, FAILOVER; C is compare-and-set,
-#                                             which tenure, etcd and zookeeper have
+#                    [--settle S]             writes before all windows, in which compilers do most of their work; 90
+#                    [--systems A,B,...]      of tenure, aeron, jraft, jraft-quorum, etcd, ratis, ratis-eager, zookeeper
+#                    [--workloads A,B,...]    of COLD, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER.
+#                                             M: many clients; O: a steady rate; C: compare-and-set, of tenure, etcd and zookeeper
 #                    [--kills N]              leaders killed a round, 2
 #                    [--out DIR]              results; bench/target/results
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs

@@ -23,7 +23,7 @@ final class DriveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Contender contender = new TenureContender(TenureTarget.connect(cluster));
+        try (Contender contender = new TenureContender(TenureTarget.connect(cluster), cluster);
                 BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             new Driver(contender, orders, System.out).serve();
         }
@@ -31,10 +31,15 @@ final class DriveCommand implements Callable<Integer> {
     }
 
     /** Who leads is asked by other means. */
-    private record TenureContender(TenureTarget target) implements Contender {
+    private record TenureContender(TenureTarget target, String addresses) implements Contender {
         @Override
         public int leader() {
             return -1;
+        }
+
+        @Override
+        public Target connectAnother() {
+            return target.connectAnother(addresses);
         }
 
         @Override

@@ -35,6 +35,11 @@ public final class TenureTarget implements Target {
         return new TenureTarget(client, reads);
     }
 
+    /** One more, on the same thread. */
+    TenureTarget connectAnother(String addresses) {
+        return of(client.connectAnother(ClientOptions.of(addresses)), reads);
+    }
+
     @Override
     public CompletableFuture<?> set(String key, String value) {
         return client.setAsync(key, value);

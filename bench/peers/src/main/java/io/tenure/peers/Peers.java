@@ -36,7 +36,8 @@ public final class Peers {
         ALL.put("jraft", () -> new JRaftPeer(true));
         ALL.put("jraft-quorum", () -> new JRaftPeer(false));
         ALL.put("etcd", EtcdPeer::new);
-        ALL.put("ratis", RatisPeer::new);
+        ALL.put("ratis", () -> new RatisPeer(false));
+        ALL.put("ratis-eager", () -> new RatisPeer(true));
         ALL.put("zookeeper", ZooKeeperPeer::new);
     }
 

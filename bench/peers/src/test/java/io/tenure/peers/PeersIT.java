@@ -31,7 +31,7 @@ final class PeersIT {
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"aeron", "jraft", "jraft-quorum", "ratis", "zookeeper"})
+    @ValueSource(strings = {"aeron", "jraft", "jraft-quorum", "ratis", "ratis-eager", "zookeeper"})
     void writesAndReads(String name) throws Exception {
         JsonNode plan = plan(name);
         try {
@@ -57,7 +57,7 @@ final class PeersIT {
                 .start();
         try (BufferedReader answers = driver.inputReader(StandardCharsets.UTF_8)) {
             try (BufferedWriter orders = driver.outputWriter(StandardCharsets.UTF_8)) {
-                orders.write("ready 60\npreload 100\nload SET 8 0.2 0.5\nload GET 8 0.2 0.5\nleader\n");
+                orders.write("ready 60\npreload 100\nload SET 8 0.2 0.5\nload GET 8 0.2 0.5 0 2\nleader\n");
             }
             List<JsonNode> said = new ArrayList<>();
             for (String line : answers.lines().toList()) {

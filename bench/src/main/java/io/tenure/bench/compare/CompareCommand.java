@@ -46,8 +46,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--settle",
             paramLabel = "S",
             description =
-                    "seconds of 1,024 writes at once before all windows, for compilers and caches (${DEFAULT-VALUE})")
-    private double settleSeconds = 10;
+                    "seconds of writes, few and many at once, before all windows, for compilers and caches (${DEFAULT-VALUE})")
+    private double settleSeconds = 90;
 
     @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
     private double warmupSeconds = 5;
@@ -56,14 +56,15 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--systems",
             paramLabel = "A,B,...",
             split = ",",
-            description = "tenure, aeron, jraft, jraft-quorum, etcd, ratis, zookeeper (all but jraft-quorum)")
+            description =
+                    "tenure, aeron, jraft, jraft-quorum, etcd, ratis, ratis-eager, zookeeper (all but jraft-quorum)")
     private List<String> systems = Systems.ALL;
 
     @Option(
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "W1, W64, W1024, R1, R64, C64, C1024, FAILOVER (all)")
+            description = "COLD, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER (all)")
     private List<Line> lines = List.of(Line.values());
 
     @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  * others go on. One thread.
  */
 final class Comparison {
+    /** Window of {@link Line#COLD}. */
+    static final int COLD_SECONDS = 20;
+
     private static final int READY_SECONDS = 60;
     private static final double FORCE_SECONDS = 1;
     private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
@@ -94,40 +97,56 @@ final class Comparison {
         try (DriverProcess driver = new DriverProcess(contestant.driverCommand(), folder.resolve("driver.err"))) {
             try {
                 driver.order("ready " + READY_SECONDS, ORDER_PATIENCE);
+                if (plan.lines().contains(Line.COLD)) {
+                    measure(name, round, Line.COLD, contestant, driver);
+                }
                 driver.order("preload " + plan.preload(), PRELOAD_PATIENCE);
                 driver.order("settle " + plan.settleSeconds(), PRELOAD_PATIENCE);
             } catch (DriverProcess.RefusedException e) {
                 throw new IOException("did not come to work: " + e.getMessage() + "; " + contestant.lastWords(), e);
             }
             for (Line line : plan.lines()) {
-                if (!Systems.runs(name, line)) {
-                    continue;
+                if (line != Line.COLD && Systems.runs(name, line)) {
+                    measure(name, round, line, contestant, driver);
                 }
-                try {
-                    if (line.isLoad()) {
-                        add(new Results.Sample(name, round, line, load(name, round, line, contestant, driver)));
-                    } else {
-                        for (int kill = 0; kill < plan.kills(); kill++) {
-                            add(new Results.Sample(name, round, line, kill(name, round, contestant, driver)));
-                        }
-                    }
-                } catch (IOException | IllegalStateException e) {
-                    trouble(new Results.Trouble(name, round, line, oneLine(e)));
-                    if (!driver.isRunning()) {
-                        return;
-                    }
+                if (!driver.isRunning()) {
+                    return;
                 }
             }
         }
     }
 
+    private void measure(String name, int round, Line line, Contestant contestant, DriverProcess driver)
+            throws InterruptedException {
+        try {
+            if (!line.isLoad()) {
+                for (int kill = 0; kill < plan.kills(); kill++) {
+                    add(new Results.Sample(name, round, line, kill(name, round, contestant, driver)));
+                }
+            } else if (line.opsPerSecond() > 0 && line.opsPerSecond() > fullRate(name)) {
+                trouble(new Results.Trouble(name, round, line, "left out, as it is more than W1024 did"));
+            } else {
+                add(new Results.Sample(name, round, line, load(name, round, line, contestant, driver)));
+            }
+        } catch (IOException | IllegalStateException e) {
+            trouble(new Results.Trouble(name, round, line, oneLine(e)));
+        }
+    }
+
+    /** Above it, latencies would tell only how long the window was. */
+    private double fullRate(String name) {
+        return results.median(name, Line.W1024, "ops_s").orElse(Double.POSITIVE_INFINITY);
+    }
+
     private Map<String, Double> load(String name, int round, Line line, Contestant contestant, DriverProcess driver)
             throws IOException, InterruptedException {
-        String order = "load " + line.workload() + " " + line.outstanding() + " " + plan.warmupSeconds() + " "
-                + plan.seconds();
+        double warmupSeconds = line == Line.COLD ? 0 : plan.warmupSeconds();
+        double seconds = line == Line.COLD ? COLD_SECONDS : plan.seconds();
+        String order = "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
+                + line.opsPerSecond() + " " + line.clients();
         // Compare-and-set first tries every key.
         Duration beside = line.workload() == Workload.CAS ? PRELOAD_PATIENCE : ORDER_PATIENCE;
-        Duration patience = beside.plusMillis((long) (1000 * (plan.warmupSeconds() + plan.seconds())));
+        Duration patience = beside.plusMillis((long) (1000 * (warmupSeconds + seconds)));
         try (NodeMeter meter = new NodeMeter(contestant)) {
             JsonNode answer = driver.order(order, patience, event -> {
                 if (event.equals("open")) {

@@ -7,6 +7,7 @@ import io.tenure.bench.Latencies;
 import io.tenure.bench.Load;
 import io.tenure.bench.LoadPlan;
 import io.tenure.bench.Preload;
+import io.tenure.bench.Target;
 import io.tenure.bench.Workload;
 import io.tenure.bench.failover.Outage;
 import io.tenure.bench.process.Await;
@@ -15,6 +16,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -25,7 +27,7 @@ import org.HdrHistogram.Histogram;
 /**
  * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
  * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS},
- * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
+ * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
  * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
  * measured window does. The end of input ends it. One thread.
  */
@@ -38,6 +40,7 @@ public final class Driver {
     public static final int VALUE_BYTES = 100;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final double SETTLE_CYCLE_SECONDS = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration COLLECT_EVERY = Duration.ofSeconds(1);
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
@@ -65,7 +68,7 @@ public final class Driver {
                 answer = carryOut(order.strip().split(" "));
             } catch (CompletionException | ExecutionException e) {
                 answer = failure(e.getCause());
-            } catch (IllegalStateException | TimeoutException e) {
+            } catch (IllegalStateException | IOException | TimeoutException e) {
                 answer = failure(e);
             }
             say(answer);
@@ -82,16 +85,13 @@ public final class Driver {
         answers.flush();
     }
 
-    private ObjectNode carryOut(String[] order) throws InterruptedException, ExecutionException, TimeoutException {
+    private ObjectNode carryOut(String[] order)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
         return switch (order[0]) {
             case "ready" -> ready(Duration.ofSeconds(Long.parseLong(order[1])));
             case "preload" -> preload(Integer.parseInt(order[1]));
             case "settle" -> settle(Double.parseDouble(order[1]));
-            case "load" ->
-                load(
-                        plan(Workload.valueOf(order[1]), Integer.parseInt(order[2])),
-                        Double.parseDouble(order[3]),
-                        Double.parseDouble(order[4]));
+            case "load" -> load(order);
             case "outage-begin" -> beginOutage(Integer.parseInt(order[1]));
             case "outage-reset" -> resetOutage();
             case "outage-end" -> endOutage();
@@ -101,22 +101,40 @@ public final class Driver {
     }
 
     static LoadPlan plan(Workload workload, int outstanding) {
+        return plan(workload, outstanding, 0);
+    }
+
+    private static LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
         return new LoadPlan(
-                workload, outstanding, 0, KEYS, KeyDistribution.UNIFORM, "key-", KEY_BYTES, VALUE_BYTES, false);
+                workload,
+                outstanding,
+                opsPerSecond,
+                KEYS,
+                KeyDistribution.UNIFORM,
+                "key-",
+                KEY_BYTES,
+                VALUE_BYTES,
+                false);
+    }
+
+    private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
+        long start = System.nanoTime();
+        awaitReady(contender, patience);
+        return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
     /** Ready is who has acknowledged a write and read it back. */
-    private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
-        long start = System.nanoTime();
-        long deadline = start + patience.toNanos();
+    private static void awaitReady(Target client, Duration patience)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long deadline = System.nanoTime() + patience.toNanos();
         while (true) {
             try {
-                contender.set("ready", "yes").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
-                String found = contender.get("ready").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
+                client.set("ready", "yes").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
+                String found = client.get("ready").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
                 if (!"yes".equals(found)) {
                     throw new IllegalStateException("what was written is not read back, but " + found);
                 }
-                return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
+                return;
             } catch (ExecutionException | TimeoutException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw e;
@@ -143,22 +161,47 @@ public final class Driver {
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
-    /** Loads the nodes fully, and measures nothing: compilers of four JVMs on few cores take a while. */
+    /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes take other paths than a full load. */
     private ObjectNode settle(double seconds) throws InterruptedException {
-        Load load = new Load(
-                plan(Line.W1024.workload(), Line.W1024.outstanding()),
-                List.of(contender),
-                new Latencies(),
-                operation -> {});
-        load.start();
-        Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
-        end(load);
-        return JSON.createObjectNode().put("ops", load.done());
+        List<Line> lines = List.of(Line.W1024, Line.W1, Line.W64, Line.W1);
+        int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
+        long done = 0;
+        for (int turn = 0; turn < turns; turn++) {
+            Line line = lines.get(turn % lines.size());
+            Load load = new Load(
+                    plan(line.workload(), line.outstanding()), List.of(contender), new Latencies(), operation -> {});
+            load.start();
+            Await.pause(Duration.ofNanos((long) (seconds * 1e9 / turns)));
+            end(load);
+            done += load.done();
+        }
+        return JSON.createObjectNode().put("ops", done);
     }
 
-    private ObjectNode load(LoadPlan plan, double warmupSeconds, double seconds) throws InterruptedException {
+    private ObjectNode load(String[] order)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        double opsPerSecond = order.length > 5 ? Double.parseDouble(order[5]) : 0;
+        int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
+        List<Target> others = new ArrayList<>();
+        try {
+            while (clients > 1 && others.size() < clients) {
+                others.add(contender.connectAnother());
+                awaitReady(others.get(others.size() - 1), PATIENCE);
+            }
+            return load(
+                    plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
+                    others.isEmpty() ? List.of(contender) : others,
+                    Double.parseDouble(order[3]),
+                    Double.parseDouble(order[4]));
+        } finally {
+            others.forEach(Target::close);
+        }
+    }
+
+    private ObjectNode load(LoadPlan plan, List<Target> clients, double warmupSeconds, double seconds)
+            throws InterruptedException {
         Latencies latencies = new Latencies();
-        Load load = new Load(plan, List.of(contender), latencies, operation -> {});
+        Load load = new Load(plan, clients, latencies, operation -> {});
         load.learnRevisions();
         load.start();
         Await.pause(Duration.ofNanos((long) (warmupSeconds * 1e9)));

@@ -29,7 +29,7 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
     /** Not a system but a floor: the client protocol, answered at once. */
     static final String ECHO = "echo";
     /** All that are compared, in order. */
-    static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "zookeeper");
+    static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
     /** The others are libraries: a compare-and-set there would be our own code. */
     private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, "etcd", "zookeeper");
@@ -82,7 +82,7 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
                                 "default settings, profile lan: forced on a majority before a write is acknowledged",
                                 "dump.txt on",
                                 "reads by the leader's lease",
-                                "one SDK client"),
+                                "one SDK client; those of M64 share a thread"),
                         List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 1 %.")));
     }
 

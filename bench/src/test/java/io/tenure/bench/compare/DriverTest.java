@@ -33,6 +33,14 @@ final class DriverTest {
         private volatile boolean isContended;
         private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
+        private final List<MapContender> others = new ArrayList<>();
+
+        @Override
+        public Contender connectAnother() {
+            others.add(new MapContender());
+            return others.get(others.size() - 1);
+        }
+
         @Override
         public int leader() {
             return 2;
@@ -112,6 +120,25 @@ final class DriverTest {
         assertThat(report.get("errors").asLong()).isZero();
         assertThat(map.values).containsKeys("key-000000000000", "key-000000000199");
         assertThat(map.values.get("key-000000000000")).hasSize(Driver.VALUE_BYTES);
+    }
+
+    @Test
+    void manyClientsEachHaveTheirShareAndAreClosed() throws Exception {
+        assertThat(serve("load SET 3 0 0.2 0 3").get(2).get("ops").asLong()).isPositive();
+        assertThat(map.values).isEmpty();
+        assertThat(map.others).hasSize(3).allSatisfy(other -> {
+            assertThat(other.values.keySet()).anyMatch(key -> key.startsWith("key-"));
+            assertThat(other.threads.isShutdown()).isTrue();
+        });
+    }
+
+    @Test
+    void aSteadyRateIsNotExceeded() throws Exception {
+        long start = System.nanoTime();
+        serve("load SET 64 0 0.3 100 1");
+        assertThat(map.values)
+                .isNotEmpty()
+                .hasSizeLessThanOrEqualTo(1 + (int) ((System.nanoTime() - start) / 10_000_000));
     }
 
     @Test

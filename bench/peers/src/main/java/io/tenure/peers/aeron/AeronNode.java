@@ -8,6 +8,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.tenure.bench.compare.Line;
 import io.tenure.peers.Layout;
 import java.io.File;
 import java.util.concurrent.CountDownLatch;
@@ -67,6 +68,7 @@ final class AeronNode {
                 .clusterMemberId(id)
                 .clusterMembers(members(layout))
                 .clusterDir(clusterFolder)
+                .maxConcurrentSessions(2 * Line.M64.clients())
                 .ingressChannel("aeron:udp?mtu=" + MTU)
                 .egressChannel("aeron:udp?term-length=1m|mtu=" + MTU)
                 .logChannel("aeron:udp?term-length=64m|mtu=" + MTU)

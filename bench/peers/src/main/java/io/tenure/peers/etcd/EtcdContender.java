@@ -28,16 +28,18 @@ final class EtcdContender implements Contender {
     private static final int STATUS_SECONDS = 2;
     private static final int TIMEOUT_SECONDS = 10;
 
+    private final Layout layout;
     private final List<String> nodes;
     private final List<Client> clients = new ArrayList<>();
     private final List<KV> stores = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
 
-    EtcdContender(Layout layout) {
+    EtcdContender(Layout layout, int clientCount) {
+        this.layout = layout;
         nodes = IntStream.range(0, Layout.NODES)
                 .mapToObj(id -> "http://" + layout.address(id, 0))
                 .toList();
-        for (int i = 0; i < CLIENTS; i++) {
+        for (int i = 0; i < clientCount; i++) {
             Client client =
                     Client.builder().endpoints(nodes.toArray(new String[0])).build();
             clients.add(client);
@@ -46,11 +48,16 @@ final class EtcdContender implements Contender {
     }
 
     private KV store() {
-        return stores.get(Math.floorMod(turn.getAndIncrement(), CLIENTS));
+        return stores.get(Math.floorMod(turn.getAndIncrement(), stores.size()));
     }
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Contender connectAnother() {
+        return new EtcdContender(layout, 1);
     }
 
     @Override

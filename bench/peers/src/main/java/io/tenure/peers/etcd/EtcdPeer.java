@@ -60,6 +60,8 @@ public final class EtcdPeer implements PeerSystem {
     public List<String> caveats() {
         return List.of(
                 "Written in Go: the JVM options are those of its client alone.",
+                "Its clients are not aimed at the leader: what they ask a follower takes one hop more.",
+                "It is the release of this machine's distribution; 3.4 and older are out of support.",
                 "It keeps every version of a key until it is told to compact, which nobody does here.");
     }
 
@@ -91,6 +93,6 @@ public final class EtcdPeer implements PeerSystem {
 
     @Override
     public Contender connect(Layout layout) {
-        return new EtcdContender(layout);
+        return new EtcdContender(layout, EtcdContender.CLIENTS);
     }
 }

@@ -22,16 +22,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class JRaftContender implements Contender {
     private static final int TIMEOUT_MILLIS = 5000;
 
+    private final Layout layout;
     private final RpcClient client = RpcFactoryHelper.rpcFactory().createRpcClient();
     private final List<Endpoint> nodes = new ArrayList<>();
     private final AtomicInteger leader = new AtomicInteger();
 
     JRaftContender(Layout layout) {
+        this.layout = layout;
         KvSerializer.register();
         for (int id = 0; id < Layout.NODES; id++) {
             nodes.add(new Endpoint(Layout.HOST, layout.port(id, 0)));
         }
         client.init(new RpcOptions());
+    }
+
+    @Override
+    public Contender connectAnother() {
+        return new JRaftContender(layout);
     }
 
     @Override

@@ -31,15 +31,20 @@ final class RatisContender implements Contender {
     private final RaftGroup group;
     private final RaftClient client;
 
-    RatisContender(Layout layout) {
+    RatisContender(RaftGroup group) {
         RaftProperties properties = new RaftProperties();
         RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, OUTSTANDING_MAX);
-        group = RatisPeer.group(layout);
+        this.group = group;
         client = RaftClient.newBuilder()
                 .setProperties(properties)
                 .setRaftGroup(group)
                 .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS_MAX, BETWEEN_ATTEMPTS))
                 .build();
+    }
+
+    @Override
+    public Contender connectAnother() {
+        return new RatisContender(group);
     }
 
     @Override

@@ -28,7 +28,7 @@ final class RatisNode {
     private RatisNode() {}
 
     /** Runs it, until it is ended from outside. */
-    static void run(Layout layout, int id) throws IOException, InterruptedException {
+    static void run(Layout layout, int id, boolean isEager) throws IOException, InterruptedException {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(layout.nodeFolder(id).toFile()));
@@ -36,7 +36,9 @@ final class RatisNode {
         GrpcConfigKeys.Server.setPort(properties, layout.port(id, 0));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
-        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        if (isEager) {
+            RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        }
         RaftServerConfigKeys.Write.setElementLimit(properties, PENDING_MAX);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(RatisPeer.name(id)))

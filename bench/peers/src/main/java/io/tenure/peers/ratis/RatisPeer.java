@@ -14,9 +14,16 @@ import org.apache.ratis.protocol.RaftPeer;
 
 /** Apache Ratis. */
 public final class RatisPeer implements PeerSystem {
+    private final boolean isEager;
+
+    /** With its default of 1 ms between two appends, or eager, with none: the first is better in bulk, the second for lone writes. */
+    public RatisPeer(boolean isEager) {
+        this.isEager = isEager;
+    }
+
     @Override
     public String title() {
-        return "Apache Ratis";
+        return isEager ? "Ratis, no wait" : "Apache Ratis";
     }
 
     @Override
@@ -31,18 +38,16 @@ public final class RatisPeer implements PeerSystem {
                 "linearizable reads, by leader lease",
                 "gRPC, the asynchronous ordered client with up to 2,048 requests under way",
                 "up to 16,384 pending requests",
-                "no least time between two appends (wait-time.min=0), as its largest users have it",
+                isEager
+                        ? "no least time between two appends (wait-time.min=0)"
+                        : "1 ms between two appends, its default",
                 "at least two threads in the JVM's common pool: with one, each stage of its futures starts a thread",
                 "default timeouts");
     }
 
     @Override
     public List<String> caveats() {
-        return List.of(
-                "Snapshots are off.",
-                "Its lease assumes clocks that run at one rate.",
-                "With its default of 10 ms between two appends, two cores did 3 to 7 times as many SET/s with 64 and 1,024"
-                        + " under way, and one SET at a time took 18 ms.");
+        return List.of("Snapshots are off.", "Its lease assumes clocks that run at one rate.");
     }
 
     @Override
@@ -70,11 +75,11 @@ public final class RatisPeer implements PeerSystem {
 
     @Override
     public void runNode(Layout layout, int id) throws Exception {
-        RatisNode.run(layout, id);
+        RatisNode.run(layout, id, isEager);
     }
 
     @Override
     public Contender connect(Layout layout) {
-        return new RatisContender(layout);
+        return new RatisContender(group(layout));
     }
 }

@@ -31,22 +31,27 @@ final class ZooKeeperContender implements Contender {
     private final List<ZooKeeper> sessions = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
 
-    ZooKeeperContender(Layout layout) throws IOException {
+    ZooKeeperContender(Layout layout, int sessionCount) throws IOException {
         this.layout = layout;
         String nodes = IntStream.range(0, Layout.NODES)
                 .mapToObj(id -> layout.address(id, 0))
                 .collect(Collectors.joining(","));
-        for (int i = 0; i < SESSIONS; i++) {
+        for (int i = 0; i < sessionCount; i++) {
             sessions.add(new ZooKeeper(nodes, SESSION_TIMEOUT_MILLIS, event -> {}));
         }
     }
 
     private ZooKeeper session() {
-        return sessions.get(Math.floorMod(turn.getAndIncrement(), SESSIONS));
+        return sessions.get(Math.floorMod(turn.getAndIncrement(), sessions.size()));
     }
 
     private static String path(String key) {
         return ROOT + "/" + key;
+    }
+
+    @Override
+    public Contender connectAnother() throws IOException {
+        return new ZooKeeperContender(layout, 1);
     }
 
     @Override

@@ -70,6 +70,6 @@ public final class ZooKeeperPeer implements PeerSystem {
 
     @Override
     public Contender connect(Layout layout) throws IOException {
-        return new ZooKeeperContender(layout);
+        return new ZooKeeperContender(layout, ZooKeeperContender.SESSIONS);
     }
 }
