@@ -48,11 +48,19 @@ final class StatusRound {
         CompletableFuture<Void> first = ask(addresses);
         // A node that is gone takes all the time there is: the others don't wait for it.
         return loop.orAttempt(first)
+                .thenCompose(nothing -> CompletableFuture.anyOf(first, firstAnswer()))
                 .thenCompose(nothing -> ask(unheard(results())))
                 .thenCompose(nothing -> first)
-                // One that was only slow may be the first to name the others.
-                .thenCompose(nothing -> ask(unheard(results())))
                 .thenApply(nothing -> results());
+    }
+
+    /** Until then nobody has named the others; it may never come. */
+    private CompletableFuture<Void> firstAnswer() {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        for (Call.Status call : calls.values()) {
+            var unused = call.future.thenApply(result -> result instanceof Result.Status && answered.complete(null));
+        }
+        return answered;
     }
 
     private CompletableFuture<Void> ask(List<String> asked) {

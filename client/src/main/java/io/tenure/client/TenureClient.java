@@ -52,7 +52,8 @@ public final class TenureClient implements AutoCloseable {
 
     /**
      * Makes a client with a session and connections of its own that shares this one's thread, and so its transport: many of them in one
-     * process cost fewer wake-ups. Each is closed by itself, in any order. A callback that is slow holds up all of them.
+     * process cost fewer wake-ups. Each is closed by itself, in any order. A callback that is slow holds up all of them, and the blocking
+     * methods of each refuse to be called there.
      *
      * @throws IllegalStateException if all clients of the thread are closed
      */
