@@ -28,7 +28,7 @@ public final class GatewayLink implements ClientConnection {
     }
 
     /** No more requests come for now. */
-    void endTurn() {
+    public void endTurn() {
         gateway.onReadComplete(client);
     }
 

@@ -70,7 +70,11 @@ public final class Serving {
 
     private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
-        network.loop().execute(() -> new GatewayLink(gateway, reply::complete).ask(request.build()));
+        network.loop().execute(() -> {
+            GatewayLink link = new GatewayLink(gateway, reply::complete);
+            link.ask(request.build());
+            link.endTurn();
+        });
         return reply;
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.net;
 
 import io.tenure.entry.Operation;
 import io.tenure.handoff.Answer;
+import io.tenure.handoff.CommitTimes;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.Stage;
 import io.tenure.handoff.WritesDone;
@@ -62,6 +63,7 @@ public final class ClientGateway implements Stage {
     private final ClientOrigins origins;
     private final GatewayMeter meter = new GatewayMeter();
     private final FlightRecorder recorder;
+    private final Consumer<CommitTimes> onTimes;
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
     private final List<Client> answered = new ArrayList<>();
     private final Consumer<Answer> onAnswer = this::onAnswer;
@@ -104,6 +106,7 @@ public final class ClientGateway implements Stage {
         this.listener = listener;
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
+        this.onTimes = tickets::setTimes;
         this.watches = new Watches(seams.history(), seams.store(), seams.clock(), this::isCurrent);
         this.recorder = new FlightRecorder(cluster.clientAddresses().keySet());
         this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
@@ -474,7 +477,6 @@ public final class ClientGateway implements Stage {
     @Override
     public int doWork() {
         isNowKnown = false;
-        seams.commitTimes().drain(tickets::setTimes, REPLIES_A_TURN_MAX);
         int count = seams.replies().drain(onAnswer, REPLIES_A_TURN_MAX);
         boolean watchesHaveMore = watches.turn();
         for (int i = 0; i < answered.size(); i++) {
@@ -493,6 +495,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void onAnswer(Answer answer) {
+        seams.commitTimes().drain(onTimes, REPLIES_A_TURN_MAX);
         if (answer instanceof WritesDone done) {
             List<Output.Ready> writes = done.writes();
             for (int i = 0; i < writes.size(); i++) {

@@ -1,6 +1,8 @@
 package io.tenure.node;
 
+import io.tenure.handoff.Clock;
 import io.tenure.handoff.CommitTimes;
+import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ final class CommitTimer {
         private int closedBy;
     }
 
+    private final Clock clock;
     private final Consumer<CommitTimes> recorder;
 
     /** By number modulo its length; filled as it is needed. */
@@ -33,18 +36,25 @@ final class CommitTimer {
     private long next;
 
     private long lastIndex;
+    private long committedIndex;
 
-    CommitTimer(Consumer<CommitTimes> recorder) {
+    CommitTimer(Clock clock, Consumer<CommitTimes> recorder) {
+        this.clock = clock;
         this.recorder = recorder;
     }
 
-    /** Another term has its leader, and the log ends there. */
-    void reset(long index) {
+    /** Another term has its leader, and so much is committed. */
+    void reset(long commitIndex) {
+        forgetTurns();
+        lastIndex = commitIndex;
+        committedIndex = commitIndex;
+    }
+
+    private void forgetTurns() {
         uncommitted = 0;
         unforced = 0;
         unclosed = 0;
         next = 0;
-        lastIndex = index;
     }
 
     void onForced(long now, long index) {
@@ -61,7 +71,8 @@ final class CommitTimer {
 
     /** A leader's turn is over, with these tickets ready for the applier. */
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
-        Output.Ready first = ready.isEmpty() ? null : ready.get(0);
+        Output.Ready first = oldestWrite(ready);
+        committedIndex = commitIndex;
         for (; uncommitted < unclosed && turn(uncommitted).lastIndex <= commitIndex; uncommitted++) {
             Turn turn = turn(uncommitted);
             if (first != null && first.index() <= turn.lastIndex) {
@@ -72,18 +83,29 @@ final class CommitTimer {
         }
         unforced = Math.max(unforced, uncommitted);
         if (logEnd > lastIndex) {
-            append(now, logEnd);
+            append(logEnd);
         }
     }
 
-    private void append(long now, long logEnd) {
+    /** Not an expiry, which is nobody's, nor a resend of what was committed before; null if there is none. */
+    private Output.Ready oldestWrite(List<Output.Ready> ready) {
+        for (int i = 0; i < ready.size(); i++) {
+            if (ready.get(i).ticket() != Input.NO_TICKET && ready.get(i).index() > committedIndex) {
+                return ready.get(i);
+            }
+        }
+        return null;
+    }
+
+    private void append(long logEnd) {
         if (uncommitted == next) {
-            reset(lastIndex); // So a quiet leader needs a single one.
+            forgetTurns(); // So a quiet leader needs a single one.
         }
         if (next - uncommitted < TURNS_MAX) {
             int place = (int) (next++ % TURNS_MAX);
             turns[place] = turns[place] == null ? new Turn() : turns[place];
-            turns[place].appendedAtNanos = now;
+            // The time of the turn is older than the requests that it has taken.
+            turns[place].appendedAtNanos = clock.nanoTime();
             turns[place].ownForceNanos = CommitTimes.NOT_FORCED;
         }
         turn(next - 1).lastIndex = logEnd;

@@ -103,7 +103,7 @@ final class RaftAgent implements Stage {
                 rules.self(),
                 rules.members(),
                 placement.roundTrips(),
-                new CommitTimer(rings.commitTimes()::offer));
+                new CommitTimer(clock, rings.commitTimes()::offer));
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, rings.store().appliedIndex());
         raft.step(clock.nanoTime(), rings.applied(appliedIndex));

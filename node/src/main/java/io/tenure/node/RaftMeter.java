@@ -135,7 +135,7 @@ final class RaftMeter {
             leaderChanges++;
             Arrays.fill(durableIndexes, 0);
             majorityIndex = 0;
-            timer.reset(raft.log().lastIndex());
+            timer.reset(raft.commitIndex());
         }
         if (raft.role() == Role.LEADER) {
             timer.endTurn(now, raft.log().lastIndex(), raft.commitIndex(), output.ready());

@@ -111,7 +111,8 @@ final class Follower implements RoleState {
         verifiedIndex = Math.max(verifiedIndex, receivedIndex);
         node.commitTo(Math.min(Math.max(message.leaderCommit(), confirmedCommit), verifiedIndex));
         promisedSeq = granted ? message.seq() : 0;
-        // Messages share numbers. A second answer to one would tell nothing that the answer for the disk will not.
+        // Messages share numbers. A second answer to one would tell nothing that the answer for the disk, or to the
+        // next number, will not.
         if (!isPromiseTold || !isAppended || isFull()) {
             acknowledgedIndex = acknowledgeable();
             node.send(from, reply(message.seq(), granted, true, EntryId.NONE));
