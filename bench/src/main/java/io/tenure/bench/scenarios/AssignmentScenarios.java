@@ -141,9 +141,15 @@ public final class AssignmentScenarios implements AutoCloseable {
         }
         long killed = System.nanoTime();
         cluster.kill(old.id());
-        Leader next = cluster.awaitLeader(patience, old.term());
-        Duration elected = Duration.ofNanos(System.nanoTime() - killed);
-        Map<String, String> pairs = write("three", 2);
+        CompletableFuture<Map<String, String>> writes =
+                CompletableFuture.supplyAsync(() -> write("three", 2), task -> new Thread(task, "writer").start());
+        Leader next = old;
+        Duration elected;
+        do {
+            next = cluster.awaitLeader(patience, next.term());
+            elected = Duration.ofNanos(System.nanoTime() - killed);
+        } while (!leadsUntil(writes, next));
+        Map<String, String> pairs = writes.join();
         read(pairs);
         List<String> office = new ArrayList<>(List.of(
                 "Node " + next.id() + " election timer timed out, Starting election.",
@@ -168,6 +174,20 @@ public final class AssignmentScenarios implements AutoCloseable {
         read(written);
         evidence.addAll(commits(dumps[old.id()], old.id(), pairs, false));
         return evidence;
+    }
+
+    /** A candidate who has lost takes that for a split vote, and may depose a winner who is slow to be heard. */
+    private boolean leadsUntil(CompletableFuture<?> done, Leader leader) throws InterruptedException {
+        return Await.await(
+                patience,
+                () -> {
+                    boolean isDone = done.isDone();
+                    return cluster.leader()
+                            .filter(now -> isDone || now.term() > leader.term())
+                            .map(now -> now.term() == leader.term())
+                            .orElse(null);
+                },
+                () -> "the writes, or another leader. " + cluster.describe());
     }
 
     private List<String> leaseLapses() throws IOException, InterruptedException {
