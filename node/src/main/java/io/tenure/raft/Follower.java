@@ -17,9 +17,6 @@ final class Follower implements RoleState {
     /** What the leader has committed, as it said when asked; this log may not reach so far yet. */
     private long confirmedCommit;
 
-    /** Number of the last AppendEntry if it fitted and got a promise, which the leader has been told; else 0. */
-    private long promisedSeq;
-
     Follower(NodeState node) {
         this.node = node;
         resetElectionTimer();
@@ -64,7 +61,6 @@ final class Follower implements RoleState {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
         confirmedCommit = 0;
-        promisedSeq = 0;
         chunks.clear();
     }
 
@@ -87,8 +83,6 @@ final class Follower implements RoleState {
         node.adaptiveTiming.follow(message.leaseMillis());
         resetElectionTimer();
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());
-        boolean isPromiseTold = granted && message.seq() == promisedSeq;
-        promisedSeq = 0;
         EntryId prev = message.prev();
         if (node.isInstalling()) {
             // The log is being replaced: the leader keeps its promise, and asks again. It is not contradicted: what was
@@ -103,20 +97,14 @@ final class Follower implements RoleState {
             return false;
         }
         List<Entry> entries = isFull() ? withoutNewWrites(message) : message.entries();
-        boolean isAppended = appendNew(prev.index(), entries);
-        if (isAppended) {
+        if (appendNew(prev.index(), entries)) {
             node.event(Event.Kind.APPEND_ACCEPTED, from, node.term());
         }
         long receivedIndex = prev.index() + entries.size();
         verifiedIndex = Math.max(verifiedIndex, receivedIndex);
         node.commitTo(Math.min(Math.max(message.leaderCommit(), confirmedCommit), verifiedIndex));
-        promisedSeq = granted ? message.seq() : 0;
-        // Messages share numbers. A second answer to one would tell nothing that the answer for the disk, or to the
-        // next number, will not.
-        if (!isPromiseTold || !isAppended || isFull()) {
-            acknowledgedIndex = acknowledgeable();
-            node.send(from, reply(message.seq(), granted, true, EntryId.NONE));
-        }
+        acknowledgedIndex = acknowledgeable();
+        node.send(from, reply(message.seq(), granted, true, EntryId.NONE));
         if (verifiedIndex >= node.log.lastIndex()) {
             node.time.catchUp(message.term(), message.timeMillis());
         }

@@ -13,14 +13,8 @@ public final class LeaderLease {
     /** Of a time: it did not come. */
     public static final long NEVER = Long.MIN_VALUE;
 
-    /**
-     * Messages sent within a hundredth of the lease, and these bounds, share a number. They count from the first one's time, which is
-     * safe, and a follower need answer only that one at once.
-     */
-    private static final long SEQ_SPAN_NANOS_MIN = 1_000_000;
-
-    private static final long SEQ_SPAN_NANOS_MAX = 4_000_000;
-    private static final long SEQ_SPAN_NANOS_A_MILLI = 10_000;
+    /** Messages sent within this time share a number, and count from the first one's time, which is safe. */
+    private static final long SEQ_SPAN_NANOS = 1_000_000;
 
     private static final long NOTHING_SENT = -1;
 
@@ -62,9 +56,7 @@ public final class LeaderLease {
 
     /** Number for a message that leaves now and asks for a promise of that length, or 0 for none. */
     public long seqFor(long now, long leaseMillis) {
-        long spanNanos =
-                Math.max(SEQ_SPAN_NANOS_MIN, Math.min(SEQ_SPAN_NANOS_MAX, leaseMillis * SEQ_SPAN_NANOS_A_MILLI));
-        if (seq == 0 || now - sentNanos[slot(seq)] >= spanNanos || asksForOther(leaseMillis)) {
+        if (seq == 0 || now - sentNanos[slot(seq)] >= SEQ_SPAN_NANOS || asksForOther(leaseMillis)) {
             newSeq(now);
         }
         sentLeaseMillis[slot(seq)] = leaseMillis;
