@@ -7,6 +7,7 @@ import io.tenure.bench.process.Footprint;
 import io.tenure.bench.process.HeapAllocation;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.protocol.NamedNumbers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -299,8 +300,9 @@ final class BigDataCommand implements Callable<Integer> {
             before = held;
             Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
             Await.pause(CLEANING_STEP);
-            held = Await.await(PATIENCE, () -> processes.report(node).orElse(null), processes::describe)
-                    .getNumbersOrDefault("heldBytes", 0);
+            held = NamedNumbers.of(
+                            Await.await(PATIENCE, () -> processes.report(node).orElse(null), processes::describe))
+                    .getOrDefault("heldBytes", 0L);
         } while (held != before);
         return held;
     }

@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Placement;
@@ -201,7 +202,7 @@ final class StatusRound {
                 status.getAppliedIndex(),
                 status.hasTiming() ? Optional.of(timing(status.getTiming())) : Optional.empty(),
                 status.getTrouble(),
-                status.getNumbersMap());
+                NamedNumbers.of(status));
         return new ClusterStatus.Node(OptionalInt.of(status.getNodeId()), address, Optional.of(report), "");
     }
 

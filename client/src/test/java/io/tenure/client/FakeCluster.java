@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Placement;
@@ -232,9 +233,9 @@ public final class FakeCluster implements AutoCloseable {
                 .setLastIndex(log.size())
                 .setCommitIndex(log.size())
                 .setAppliedIndex(log.size())
-                .putNumbers("scrubPasses", 3)
-                .putNumbers("dataBytes", 4_000_000)
-                .putNumbers("dataBytesMax", 63_000_000)
+                .addNumbers(NamedNumber.newBuilder().setName("scrubPasses").setValue(3))
+                .addNumbers(NamedNumber.newBuilder().setName("dataBytes").setValue(4_000_000))
+                .addNumbers(NamedNumber.newBuilder().setName("dataBytesMax").setValue(63_000_000))
                 .setTiming(Timing.newBuilder()
                         .setHeartbeatMillis(50)
                         .setLeaseMillis(350)

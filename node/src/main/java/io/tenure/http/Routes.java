@@ -7,11 +7,11 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Which path is answered by what. */
@@ -111,7 +111,7 @@ final class Routes {
             json.writeNumberField("appliedIndex", status.getAppliedIndex());
             json.writeStringField("trouble", status.getTrouble());
             json.writeObjectFieldStart("numbers");
-            for (Map.Entry<String, Long> number : new TreeMap<>(status.getNumbersMap()).entrySet()) {
+            for (Map.Entry<String, Long> number : NamedNumbers.of(status).entrySet()) {
                 json.writeNumberField(number.getKey(), number.getValue());
             }
             json.writeEndObject();

@@ -14,6 +14,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
@@ -209,7 +210,8 @@ final class Answers {
         if (placement != null) {
             told.setPlacement(PlacementCodec.encode(placement));
         }
-        numbers.forEach((name, number) -> told.putNumbers(name, number.getAsLong()));
+        numbers.forEach((name, number) ->
+                told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
         cluster.clientAddresses()
                 .forEach((id, address) ->
                         told.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(address.toString())));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.tenure.handoff.Reply;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetRequest;
@@ -150,7 +151,7 @@ class ClientGatewayTest {
         assertThat(leader.getStatus().getLastIndex()).isEqualTo(20);
         assertThat(leader.getStatus().getCommitIndex()).isEqualTo(15);
         assertThat(leader.getStatus().getAppliedIndex()).isEqualTo(10);
-        assertThat(leader.getStatus().getNumbersMap()).containsExactly(Map.entry("answers", 42L));
+        assertThat(NamedNumbers.of(leader.getStatus())).containsExactly(Map.entry("answers", 42L));
         assertThat(leader.getStatus().getMembersList())
                 .extracting(Member::getNodeId, Member::getClientAddress)
                 .containsExactly(tuple(0, "node0:7200"), tuple(1, "node1:7201"), tuple(2, "node2:7202"));

@@ -1,0 +1,45 @@
+package io.tenure.bench.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node loads for a request, it loads on the thread that renews its lease. */
+final class ColdNodeIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path folder;
+
+    /** A map in a message would, and so would its {@code hashCode} or {@code toString}. */
+    @Test
+    void noRequestLoadsTheDescriptorsOfProtobuf() throws Exception {
+        Path loaded = folder.resolve("loaded.txt");
+        ClusterPlan plan = ClusterPlan.of(1, ClusterPlan.nodeJarOfThisBuild(), folder, "lan")
+                .withJvmOption("-Xlog:class+load:file=" + loaded + ":none");
+        try (ProcessCluster cluster = new ProcessCluster(plan)) {
+            cluster.startAll();
+            cluster.awaitLeader(PATIENCE);
+            try (TenureClient client =
+                    TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+                client.set("key", "1");
+                client.add("key", 1);
+                assertThat(client.get("key")).contains("2");
+                client.delete("key");
+                client.status();
+                client.slowWrites();
+            }
+        }
+        List<String> classes = Files.readAllLines(loaded);
+        assertThat(classes).anyMatch(line -> line.startsWith("io.tenure.protocol.proto.NodeStatus "));
+        assertThat(classes.stream().filter(line -> line.startsWith("com.google.protobuf.DescriptorProtos")))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,17 @@
+package io.tenure.protocol;
+
+import io.tenure.protocol.proto.NodeStatus;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads the numbers of a status, which travel as a list. Any thread. */
+public final class NamedNumbers {
+    private NamedNumbers() {}
+
+    /** By name; of a name that stands twice the last counts, as in a map of protobuf. */
+    public static SortedMap<String, Long> of(NodeStatus status) {
+        SortedMap<String, Long> numbers = new TreeMap<>();
+        status.getNumbersList().forEach(number -> numbers.put(number.getName(), number.getValue()));
+        return numbers;
+    }
+}
