@@ -1,5 +1,6 @@
 package io.tenure.net;
 
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,6 +31,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);
+
+    /** Netty would shrink its reads until one answer just fits, and need a second call whenever two come together. */
+    private static final int READ_BYTES_MIN = 1024;
+
+    private static final int READ_BYTES_MAX = 64 << 10;
+    private static final int READS_IN_A_ROW_MAX = 16;
+
     private static final int STRANGERS_MAX = 16;
 
     private final Network network;
@@ -94,6 +102,10 @@ public final class PeerServer {
 
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
+        channel.config()
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
+                                .maxMessagesPerRead(READS_IN_A_ROW_MAX));
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         int revisionBefore = membership.known().revision();
         channel.pipeline()
