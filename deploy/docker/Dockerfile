@@ -16,6 +16,6 @@ HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["bash
 STOPSIGNAL SIGTERM
 # Of the container's memory, or the host's if it has no limit: a heap of one size, touched beforehand, in huge pages. More containers
 # share these 40 %, and begin with less, as compose.yaml does it.
-ENV TENURE_JVM="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError -XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10 -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120"
+ENV TENURE_JVM="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError -XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10 -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"
 ENTRYPOINT ["sh", "-c", "exec java $TENURE_JVM -jar /opt/tenure/node.jar \"$@\"", "node"]
 CMD ["--conf", "/etc/tenure/node.yaml"]

@@ -122,7 +122,7 @@ fi
 # Beside the nodes, a machine has something else to do: all of them get what one JVM takes by default.
 tenths=$((250 / nodes))
 read -r -a extra <<< "${JAVA_OPTS:-}" || true
-node_jvm=(-Xms16m "-XX:MaxRAMPercentage=$((tenths / 10)).$((tenths % 10))" -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 ${extra[@]+"${extra[@]}"})
+node_jvm=(-Xms16m "-XX:MaxRAMPercentage=$((tenths / 10)).$((tenths % 10))" -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m ${extra[@]+"${extra[@]}"})
 asks_for_collector ${extra[@]+"${extra[@]}"} || node_jvm+=(-XX:+UseSerialGC)
 set_kv_jvm
 # Silences the notice of newer JVMs on sun.misc.Unsafe, which Netty and Chronicle use; older ones refuse the flag.

@@ -56,10 +56,10 @@ bind=""
 settings=""
 # With these G1 has little to copy in a pause, however much a node holds (docs/operations.md).
 short_pauses="-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10"
-# With these the compiler is done in a third of the time, and its code is no slower.
-short_compiles="-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120"
+# With these the compiler is done in a third of the time, its code is no slower, and loading classes causes no full collection.
+warm_soon="-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"
 # Not every system has huge pages to ask for.
-jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError $short_pauses $short_compiles"
+jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError $short_pauses $warm_soon"
 jvm_given=no
 runner=auto
 dir=tenure
@@ -172,7 +172,7 @@ jvm_of() { # INDEX
   if [ "$jvm_given" = yes ] || [ "$count" -eq 1 ]; then
     printf '%s\n' "$jvm"
   else
-    printf '%s\n' "-XX:InitialRAMPercentage=$((count > 10 ? 1 : 10 / count)) -XX:MaxRAMPercentage=$((40 / count)) -XX:+ExitOnOutOfMemoryError $short_pauses $short_compiles"
+    printf '%s\n' "-XX:InitialRAMPercentage=$((count > 10 ? 1 : 10 / count)) -XX:MaxRAMPercentage=$((40 / count)) -XX:+ExitOnOutOfMemoryError $short_pauses $warm_soon"
   fi
 }
 

@@ -15,8 +15,8 @@ public final class JvmOptions {
     static final String SHORT_PAUSES =
             "-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10";
 
-    /** With these the compiler is done in a third of the time, and its code is no slower. */
-    public static final String SHORT_COMPILES = "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120";
+    /** With these the compiler is done in a third of the time, its code is no slower, and loading classes causes no full collection. */
+    public static final String WARM_SOON = "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m";
 
     /** A heap of one size, touched beforehand, in huge pages where there are any; G1 on a single core, too, unless another collector is asked for. */
     private static final List<String> ALONE = List.of(
@@ -41,7 +41,7 @@ public final class JvmOptions {
      */
     public static List<String> deployed(int nodes) {
         List<String> heap = nodes == 1 ? ALONE : sharing(nodes);
-        return Stream.concat(heap.stream(), split(SHORT_PAUSES + " " + SHORT_COMPILES).stream())
+        return Stream.concat(heap.stream(), split(SHORT_PAUSES + " " + WARM_SOON).stream())
                 .toList();
     }
 
