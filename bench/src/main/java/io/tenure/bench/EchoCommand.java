@@ -1,6 +1,8 @@
 package io.tenure.bench;
 
 import io.tenure.bench.floor.EchoServer;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,9 +16,15 @@ final class EchoCommand implements Callable<Integer> {
     @Option(names = "--port", paramLabel = "P", description = "port of the loopback address (${DEFAULT-VALUE})")
     private int port = 7200;
 
+    @Option(
+            names = "--force-in",
+            paramLabel = "DIR",
+            description = "answers a SET only when two of three files in this folder have forced a record for it")
+    private Path folder;
+
     @Override
-    public Integer call() throws InterruptedException {
-        try (EchoServer server = EchoServer.open(port)) {
+    public Integer call() throws InterruptedException, IOException {
+        try (EchoServer server = folder == null ? EchoServer.open(port) : EchoServer.openForcing(port, folder)) {
             System.out.println("echoes on 127.0.0.1:" + server.port());
             server.await();
         }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures Tenure and other systems side by side: three processes each, the same loads, the same durability,"
-                    + " interleaved over rounds. Writes compare.md, compare.json and compare.png.",
+                    + " interleaved over rounds. Writes compare.md, compare.json and compare.png after each round.",
             "A system that can't be run is named with the reason, and the others go on.",
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
@@ -57,8 +58,15 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "tenure, aeron, jraft, jraft-quorum, etcd, ratis, ratis-eager, zookeeper (all but jraft-quorum)")
+                    "tenure, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (these); jraft-quorum, tenure-dedicated,"
+                            + " tenure-before. One that is named twice is measured twice a round")
     private List<String> systems = Systems.ALL;
+
+    @Option(
+            names = "--before",
+            paramLabel = "FILE",
+            description = "node.jar of an earlier build, measured as tenure-before")
+    private Path before;
 
     @Option(
             names = "--workloads",
@@ -111,10 +119,17 @@ public final class CompareCommand implements Callable<Integer> {
             Map<String, String> machine = Machine.describe(folder, root);
             machine.put("JVM options of nodes and clients", String.join(" ", options));
             ComparisonPlan plan = new ComparisonPlan(
-                    rounds, settleSeconds, warmupSeconds, seconds, preload, kills, systems, lines, folder);
-            Systems programs = new Systems(node, bench, root.resolve("bench/peers/target/peers.jar"), options);
-            Results results = new Comparison(plan, programs, CompareCommand::tell).run();
-            write(out != null ? out : root.resolve("bench/target/results"), results, plan, machine);
+                    rounds, settleSeconds, warmupSeconds, seconds, preload, kills, allSystems(), lines, folder);
+            Systems programs = new Systems(
+                    node,
+                    before == null ? null : before.toAbsolutePath(),
+                    bench,
+                    root.resolve("bench/peers/target/peers.jar"),
+                    options);
+            Path to = out != null ? out : root.resolve("bench/target/results");
+            Results results = new Comparison(plan, programs, CompareCommand::tell)
+                    .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
+            System.out.println(Files.readString(to.resolve("compare.md")));
             return results.samples().isEmpty() ? 1 : 0;
         } finally {
             ShutdownHooks.remove(tidying);
@@ -122,7 +137,18 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
+    private List<String> allSystems() {
+        List<String> names = new ArrayList<>(systems);
+        if (before != null && !names.contains(Systems.BEFORE)) {
+            names.add(names.indexOf(Systems.TENURE) + 1, Systems.BEFORE);
+        }
+        return names;
+    }
+
     private void check() {
+        if (before != null && !Files.isRegularFile(before)) {
+            throw usage("--before " + before + " is no file; it takes the node.jar of an earlier build");
+        }
         if (rounds < 1 || kills < 1 || preload < 1) {
             throw usage("--rounds, --kills and --preload must be at least 1");
         }
@@ -145,7 +171,6 @@ public final class CompareCommand implements Callable<Integer> {
         Files.writeString(folder.resolve("compare.md"), page);
         Files.writeString(folder.resolve("compare.json"), JsonReport.of(results, plan, machine));
         ComparisonChart.write(folder.resolve("compare.png"), results);
-        System.out.println(page);
     }
 
     /** Tells of progress, with the time of day. */

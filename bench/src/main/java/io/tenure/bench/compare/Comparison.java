@@ -25,6 +25,12 @@ final class Comparison {
     /** Window of {@link Line#COLD}. */
     static final int COLD_SECONDS = 20;
 
+    /** A figure of {@link Line#M64}: its rate by that of {@link Line#W64} in the same round. */
+    static final String BY_ONE_CLIENT = "by_one_client";
+
+    /** An echo has little to compile. */
+    private static final double FLOOR_SETTLE_SECONDS_MAX = 20;
+
     private static final int READY_SECONDS = 60;
     private static final double FORCE_SECONDS = 1;
     private static final Duration ORDER_PATIENCE = Duration.ofMinutes(3);
@@ -49,10 +55,16 @@ final class Comparison {
         this.progress = progress;
     }
 
+    /** Told of what is measured so far. */
+    interface RoundListener {
+        /** So many rounds are complete. */
+        void onRoundsDone(int rounds, Results results) throws IOException;
+    }
+
     /** Does all of it. */
-    Results run() throws IOException, InterruptedException {
+    Results run(RoundListener listener) throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(plan.systems());
-        names.add(0, Systems.ECHO);
+        names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
         names.removeIf(name -> plan.lines().stream().noneMatch(line -> Systems.runs(name, line)));
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int writers : new int[] {1, 3}) {
@@ -69,6 +81,7 @@ final class Comparison {
             for (String name : names) {
                 run(name, round);
             }
+            listener.onRoundsDone(round, results);
             // What a machine does over time must not meet the same system in each round.
             Collections.rotate(names, -1);
         }
@@ -101,7 +114,10 @@ final class Comparison {
                     measure(name, round, Line.COLD, contestant, driver);
                 }
                 driver.order("preload " + plan.preload(), PRELOAD_PATIENCE);
-                driver.order("settle " + plan.settleSeconds(), PRELOAD_PATIENCE);
+                driver.order(
+                        "settle " + settleSeconds(name) + " "
+                                + (plan.lines().contains(Line.M64) ? Line.M64.clients() : 1),
+                        PRELOAD_PATIENCE);
             } catch (DriverProcess.RefusedException e) {
                 throw new IOException("did not come to work: " + e.getMessage() + "; " + contestant.lastWords(), e);
             }
@@ -133,6 +149,10 @@ final class Comparison {
         }
     }
 
+    private double settleSeconds(String name) {
+        return Systems.isFloor(name) ? Math.min(FLOOR_SETTLE_SECONDS_MAX, plan.settleSeconds()) : plan.settleSeconds();
+    }
+
     /** Above it, latencies would tell only how long the window was. */
     private double fullRate(String name) {
         return results.median(name, Line.W1024, "ops_s").orElse(Double.POSITIVE_INFINITY);
@@ -159,6 +179,10 @@ final class Comparison {
             meter.report(figures);
             figures.put("p99_by_p50", figures.get("p99_us") / figures.get("p50_us"));
             figures.put("p999_by_p99", figures.get("p999_us") / figures.get("p99_us"));
+            if (line == Line.M64) {
+                results.latest(name, round, Line.W64, "ops_s")
+                        .ifPresent(ofOne -> figures.put(BY_ONE_CLIENT, figures.get("ops_s") / ofOne));
+            }
             tellOfFailures(name, round, line, answer);
             return figures;
         }
@@ -251,7 +275,8 @@ final class Comparison {
 
     private void trouble(Results.Trouble trouble) {
         results.add(trouble);
-        progress.accept("round " + trouble.round() + ": " + trouble.system() + ": " + trouble.reason());
+        progress.accept("round " + trouble.round() + ": " + trouble.system()
+                + (trouble.line() == null ? "" : " " + trouble.line()) + ": " + trouble.reason());
     }
 
     /** Without the folder of this run, which is gone when people read it. */

@@ -21,6 +21,8 @@ final class ComparisonChart {
             "W64 SET/s",
             "W1 p50, us",
             "W64 p99, us",
+            "M64 SET/s",
+            "O2000 p99, us",
             "R64 GET/s",
             "R1 p50, us",
             "CPU s of the nodes per 100k SET (W1024)",
@@ -63,7 +65,7 @@ final class ComparisonChart {
         List<Double> values = new ArrayList<>();
         for (SystemInfo system : results.systems()) {
             OptionalDouble value = row.of(results, system.name());
-            if (value.isPresent() && !system.name().equals(Systems.ECHO)) {
+            if (value.isPresent() && (system.name().equals(Systems.TENURE) || Systems.isPeer(system.name()))) {
                 names.add(system.title());
                 values.add(value.getAsDouble());
             }

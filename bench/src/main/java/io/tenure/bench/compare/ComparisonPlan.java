@@ -30,4 +30,9 @@ record ComparisonPlan(
         systems = List.copyOf(systems);
         lines = List.copyOf(lines);
     }
+
+    /** The same with another number of rounds. */
+    ComparisonPlan withRounds(int count) {
+        return new ComparisonPlan(count, settleSeconds, warmupSeconds, seconds, preload, kills, systems, lines, folder);
+    }
 }

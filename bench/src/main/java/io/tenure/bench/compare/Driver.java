@@ -26,7 +26,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
- * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS},
+ * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS}, {@code settle SECONDS [CLIENTS]},
  * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
  * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
  * measured window does. The end of input ends it. One thread.
@@ -90,7 +90,7 @@ public final class Driver {
         return switch (order[0]) {
             case "ready" -> ready(Duration.ofSeconds(Long.parseLong(order[1])));
             case "preload" -> preload(Integer.parseInt(order[1]));
-            case "settle" -> settle(Double.parseDouble(order[1]));
+            case "settle" -> settle(Double.parseDouble(order[1]), order.length > 2 ? Integer.parseInt(order[2]) : 1);
             case "load" -> load(order);
             case "outage-begin" -> beginOutage(Integer.parseInt(order[1]));
             case "outage-reset" -> resetOutage();
@@ -161,21 +161,40 @@ public final class Driver {
         return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
     }
 
-    /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes take other paths than a full load. */
-    private ObjectNode settle(double seconds) throws InterruptedException {
-        List<Line> lines = List.of(Line.W1024, Line.W1, Line.W64, Line.W1);
+    /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes or many clients take other paths than a full load. */
+    private ObjectNode settle(double seconds, int clients)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        List<Line> lines = List.of(Line.W1024, Line.W1, Line.M64, Line.W64, Line.W1);
         int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
         long done = 0;
-        for (int turn = 0; turn < turns; turn++) {
-            Line line = lines.get(turn % lines.size());
-            Load load = new Load(
-                    plan(line.workload(), line.outstanding()), List.of(contender), new Latencies(), operation -> {});
-            load.start();
-            Await.pause(Duration.ofNanos((long) (seconds * 1e9 / turns)));
-            end(load);
-            done += load.done();
+        List<Target> others = new ArrayList<>();
+        try {
+            connect(clients, others);
+            for (int turn = 0; turn < turns; turn++) {
+                Line line = lines.get(turn % lines.size());
+                Load load = new Load(
+                        plan(line.workload(), line.outstanding()),
+                        line.clients() > 1 && clients > 1 ? others : List.of(contender),
+                        new Latencies(),
+                        operation -> {});
+                load.start();
+                Await.pause(Duration.ofNanos((long) (seconds * 1e9 / turns)));
+                end(load);
+                done += load.done();
+            }
+        } finally {
+            others.forEach(Target::close);
         }
         return JSON.createObjectNode().put("ops", done);
+    }
+
+    /** Adds so many clients, unless one is wanted: that is the contender itself. */
+    private void connect(int clients, List<Target> others)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        while (clients > 1 && others.size() < clients) {
+            others.add(contender.connectAnother());
+            awaitReady(others.get(others.size() - 1), PATIENCE);
+        }
     }
 
     private ObjectNode load(String[] order)
@@ -184,10 +203,7 @@ public final class Driver {
         int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
         List<Target> others = new ArrayList<>();
         try {
-            while (clients > 1 && others.size() < clients) {
-                others.add(contender.connectAnother());
-                awaitReady(others.get(others.size() - 1), PATIENCE);
-            }
+            connect(clients, others);
             return load(
                     plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
                     others.isEmpty() ? List.of(contender) : others,

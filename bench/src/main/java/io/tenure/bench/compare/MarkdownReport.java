@@ -68,7 +68,7 @@ final class MarkdownReport {
 
     private List<SystemInfo> compared() {
         return results.systems().stream()
-                .filter(system -> !system.name().equals(Systems.ECHO))
+                .filter(system -> !Systems.isFloor(system.name()))
                 .toList();
     }
 
@@ -110,7 +110,8 @@ final class MarkdownReport {
         line("| | better | " + others.stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
         line("|---|---|" + "---:|".repeat(others.size()));
         for (Row row : Row.ALL) {
-            if (row.ratio(results).isPresent()) {
+            if (others.stream()
+                    .anyMatch(other -> row.ratio(results, other.name()).isPresent())) {
                 line("| " + row.label() + " | " + (row.larger() ? "more" : "less") + " | "
                         + others.stream()
                                 .map(system -> times(row.ratio(results, system.name())))
@@ -130,7 +131,7 @@ final class MarkdownReport {
         line("| | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
         line("|---|" + "---:|".repeat(compared().size()));
         for (Row row : Row.ALL) {
-            if (row.ratio(results).isPresent()) {
+            if (row.of(results, Systems.TENURE).isPresent()) {
                 line("| " + row.label() + " | "
                         + compared().stream()
                                 .map(system -> row.byRound(results, system.name()))
@@ -151,7 +152,8 @@ final class MarkdownReport {
         line(
                 "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and forces. The floor"
                         + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
-                        + " concurrent forces. Each figure as a multiple of its floor:");
+                        + " concurrent forces. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
+                        + " a write only after two of three threads have appended and forced it, in groups. Each figure as a multiple of its floor:");
         line("");
         line("| | floor | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
         line("|---|---:|" + "---:|".repeat(compared().size()));

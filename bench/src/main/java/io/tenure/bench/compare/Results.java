@@ -68,6 +68,14 @@ final class Results {
         return Median.of(byRound(system, line, figure));
     }
 
+    /** A figure as it was last measured in that round; empty if it was not. */
+    OptionalDouble latest(String system, int round, Line line, String figure) {
+        return samples.stream()
+                .filter(sample -> sample.system().equals(system) && sample.round() == round && sample.line() == line)
+                .mapToDouble(sample -> sample.figures().get(figure))
+                .reduce((earlier, later) -> later);
+    }
+
     /** A figure in the order of the rounds, without those in which it could not be measured. */
     double[] byRound(String system, Line line, String figure) {
         return samples.stream()

@@ -20,15 +20,16 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
             new Row("W64 SET/s", Line.W64, "ops_s", 0, true, Floor.ECHO),
             new Row("W1 SET/s", Line.W1, "ops_s", 0, true, Floor.NONE),
             new Row("W1 p50, us", Line.W1, "p50_us", 0, false, Floor.ECHO_AND_FORCE),
-            new Row("W1 p99, us", Line.W1, "p99_us", 0, false, Floor.NONE),
+            new Row("W1 p99, us", Line.W1, "p99_us", 0, false, Floor.FORCING_ECHO),
             new Row("COLD p50, us", Line.COLD, "p50_us", 0, false, Floor.NONE),
-            new Row("COLD p99, us", Line.COLD, "p99_us", 0, false, Floor.NONE),
+            new Row("COLD p99, us", Line.COLD, "p99_us", 0, false, Floor.FORCING_ECHO),
             new Row("M64 SET/s", Line.M64, "ops_s", 0, true, Floor.ECHO),
-            new Row("M64 p99, us", Line.M64, "p99_us", 0, false, Floor.NONE),
+            new Row("M64 SET/s by W64's", Line.M64, Comparison.BY_ONE_CLIENT, 2, true, Floor.ECHO),
+            new Row("M64 p99, us", Line.M64, "p99_us", 0, false, Floor.FORCING_ECHO),
             new Row("O2000 p50, us", Line.O2000, "p50_us", 0, false, Floor.ECHO_AND_FORCE),
-            new Row("O2000 p99, us", Line.O2000, "p99_us", 0, false, Floor.ECHO),
-            new Row("O12000 p99, us", Line.O12000, "p99_us", 0, false, Floor.ECHO),
-            new Row("O50000 p99, us", Line.O50000, "p99_us", 0, false, Floor.ECHO),
+            new Row("O2000 p99, us", Line.O2000, "p99_us", 0, false, Floor.FORCING_ECHO),
+            new Row("O12000 p99, us", Line.O12000, "p99_us", 0, false, Floor.FORCING_ECHO),
+            new Row("O50000 p99, us", Line.O50000, "p99_us", 0, false, Floor.FORCING_ECHO),
             new Row("W64 p50, us", Line.W64, "p50_us", 0, false, Floor.NONE),
             new Row("W64 p99, us", Line.W64, "p99_us", 0, false, Floor.NONE),
             new Row("W64 p99.9, us", Line.W64, "p999_us", 0, false, Floor.NONE),
@@ -41,7 +42,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
             new Row("R64 p99, us", Line.R64, "p99_us", 0, false, Floor.NONE),
             new Row("R64 p99.9, us", Line.R64, "p999_us", 0, false, Floor.NONE),
             new Row("R64 p99.9 / p99", Line.R64, "p999_by_p99", 1, false, Floor.NONE),
-            new Row("CPU s of the nodes per 100k SET (W1)", Line.W1, "cpu_s_per_100k", 1, false, Floor.NONE),
+            new Row("CPU s of the nodes per 100k SET (W1)", Line.W1, "cpu_s_per_100k", 1, false, Floor.FORCING_ECHO),
             new Row("CPU s of the nodes per 100k SET (W1024)", Line.W1024, "cpu_s_per_100k", 2, false, Floor.NONE),
             new Row("CPU s of the nodes per 100k GET (R64)", Line.R64, "cpu_s_per_100k", 2, false, Floor.NONE),
             new Row("resident MiB per node (after W1024)", Line.W1024, "resident_mib", 0, false, Floor.NONE),
@@ -67,6 +68,8 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
         NONE,
         /** The same figure of the echo. */
         ECHO,
+        /** The same figure of the echo that forces. */
+        FORCING_ECHO,
         /** Two round trips to the echo, the client's and the one between nodes, and one of three concurrent forces. */
         ECHO_AND_FORCE
     }
@@ -88,9 +91,9 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
         Best best = null;
         for (SystemInfo system : results.systems()) {
             OptionalDouble value = of(results, system.name());
-            boolean isPeer =
-                    !system.name().equals(Systems.TENURE) && !system.name().equals(Systems.ECHO);
-            if (isPeer && value.isPresent() && (best == null || isBetter(value.getAsDouble(), best.value()))) {
+            if (Systems.isPeer(system.name())
+                    && value.isPresent()
+                    && (best == null || isBetter(value.getAsDouble(), best.value()))) {
                 best = new Best(system, value.getAsDouble());
             }
         }
@@ -130,6 +133,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
         return switch (floor) {
             case NONE -> OptionalDouble.empty();
             case ECHO -> echo;
+            case FORCING_ECHO -> of(results, Systems.FORCING_ECHO);
             case ECHO_AND_FORCE ->
                 echo.isEmpty() || force.isEmpty()
                         ? OptionalDouble.empty()

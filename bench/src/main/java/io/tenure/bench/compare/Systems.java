@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.Workload;
 import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.JvmOptions;
 import io.tenure.net.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,26 +15,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the nodes of any system, Tenure and the echo included.
  *
  * @param nodeJar Tenure's program
+ * @param beforeJar an earlier one to hold it against, or null
  * @param benchJar the program that this class is in
  * @param peersJar the program that knows the other systems
  * @param jvmOptions of every JVM, nodes and clients alike
  */
-record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptions) {
+record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<String> jvmOptions) {
     /** Ourselves. */
     static final String TENURE = "tenure";
+    /** Ourselves with a thread for each stage. */
+    static final String DEDICATED = "tenure-dedicated";
+    /** An earlier build of ourselves. */
+    static final String BEFORE = "tenure-before";
     /** Not a system but a floor: the client protocol, answered at once. */
     static final String ECHO = "echo";
+    /** A floor, too: the echo, which answers a write when two of three files have forced it. */
+    static final String FORCING_ECHO = "forcing-echo";
     /** All that are compared, in order. */
     static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
     /** The others are libraries: a compare-and-set there would be our own code. */
-    private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, "etcd", "zookeeper");
+    private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, DEDICATED, BEFORE, "etcd", "zookeeper");
 
+    private static final String PROFILE = "profile: lan";
     private static final int NODES = 3;
     /** More than any system wants for three nodes. */
     private static final int PORTS = 30;
@@ -64,40 +74,71 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
     Made make(String name, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         return switch (name) {
-            case TENURE -> tenure(folder);
-            case ECHO -> echo(folder);
+            case TENURE -> tenure(TENURE, "Tenure", folder, List.of());
+            case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", folder, List.of("threading: dedicated"));
+            case BEFORE -> before(folder);
+            case ECHO -> echo(ECHO, "Echo", folder, List.of(), "at once");
+            case FORCING_ECHO ->
+                echo(
+                        FORCING_ECHO,
+                        "Forcing echo",
+                        folder,
+                        List.of("--force-in", folder.toString()),
+                        "when two of three files have forced the write");
             default -> peer(name, folder);
         };
     }
 
-    private Made tenure(Path folder) throws IOException {
-        ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, List.of("profile: lan"), jvmOptions);
+    private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
+        List<String> options = joined(JvmOptions.split(JvmOptions.WARM_SOON), jvmOptions);
+        ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
+        List<String> told = List.of(
+                "default settings, profile lan: forced on a majority before a write is acknowledged",
+                "dump.txt on",
+                "reads by the leader's lease",
+                "nodes with " + JvmOptions.WARM_SOON + ", as its own scripts start them",
+                "one SDK client; those of M64 share a thread");
         return new Made(
                 new TenureContestant(plan, this::drive),
                 new SystemInfo(
-                        TENURE,
-                        "Tenure",
+                        name,
+                        title,
                         version(),
-                        List.of(
-                                "default settings, profile lan: forced on a majority before a write is acknowledged",
-                                "dump.txt on",
-                                "reads by the leader's lease",
-                                "one SDK client; those of M64 share a thread"),
+                        joined(told, settings),
                         List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 1 %.")));
     }
 
-    private Made echo(Path folder) throws IOException {
+    private Made before(Path folder) throws IOException {
+        if (beforeJar == null) {
+            throw new UnavailableException("it needs --before FILE, the node.jar of an earlier build");
+        }
+        return new Made(
+                new TenureContestant(
+                        new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions), this::drive),
+                new SystemInfo(
+                        BEFORE,
+                        "Tenure before",
+                        "of " + beforeJar.getFileName(),
+                        List.of("Tenure's settings, and no JVM options of its own"),
+                        List.of("Only the nodes are the earlier ones: the client is that of this build.")));
+    }
+
+    private Made echo(String name, String title, Path folder, List<String> arguments, String when) throws IOException {
         int port = FreePorts.find(1).get(0);
         List<String> node = java(benchJar);
-        node.addAll(List.of("echo", "--port", Integer.toString(port)));
+        node.addAll(joined(List.of("echo", "--port", Integer.toString(port)), arguments));
         return new Made(
                 new ProcessContestant(folder, List.of(node), drive("127.0.0.1:" + port), List.of(), Duration.ZERO),
                 new SystemInfo(
-                        ECHO,
-                        "Echo",
+                        name,
+                        title,
                         version(),
-                        List.of("one process that answers Tenure's client protocol at once, one SDK client"),
+                        List.of("one process that answers Tenure's client protocol " + when + ", one SDK client"),
                         List.of()));
+    }
+
+    private static List<String> joined(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     private static String version() {
@@ -171,6 +212,19 @@ record Systems(Path nodeJar, Path benchJar, Path peersJar, List<String> jvmOptio
         if (line.workload() == Workload.CAS) {
             return WITH_COMPARE_AND_SET.contains(name);
         }
+        if (name.equals(FORCING_ECHO)) {
+            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.FORCING_ECHO);
+        }
         return line.isLoad() || !name.equals(ECHO);
+    }
+
+    /** Whether it is no store, and only shows what the machine allows. */
+    static boolean isFloor(String name) {
+        return name.equals(ECHO) || name.equals(FORCING_ECHO);
+    }
+
+    /** Whether it is a store that is not Tenure, in whatever form. */
+    static boolean isPeer(String name) {
+        return !isFloor(name) && !Set.of(TENURE, DEDICATED, BEFORE).contains(name);
     }
 }

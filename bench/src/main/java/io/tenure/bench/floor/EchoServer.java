@@ -26,13 +26,18 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Speaks the client protocol and answers at once: a write is acknowledged and forgotten, a read finds the value that was
- * written last, under whatever key. It shows what frames, sockets and SDK alone allow. One event loop; loopback only.
+ * written last, under whatever key. It shows what frames, sockets and SDK alone allow; or, if it forces, what they and
+ * the disk allow to a store of three nodes. One event loop; loopback only.
  */
 public final class EchoServer implements AutoCloseable {
     private static final int SESSION_WINDOW = 4096;
@@ -48,7 +53,15 @@ public final class EchoServer implements AutoCloseable {
 
     private long index;
 
-    private EchoServer(int port) {
+    /** Null if writes are acknowledged at once. */
+    private final ForcedFiles files;
+
+    private final Deque<Unforced> unforced = new ArrayDeque<>();
+    private volatile IOException failure;
+
+    private record Unforced(FrameGroup answers, long requestId, long index) {}
+
+    private EchoServer(int port, Path folder) {
         Transport transport = Transport.best();
         loops = transport.newGroup(1, new DefaultThreadFactory("echo", true));
         listening = new ServerBootstrap()
@@ -65,6 +78,7 @@ public final class EchoServer implements AutoCloseable {
                 .bind(InetAddress.getLoopbackAddress(), port)
                 .syncUninterruptibly()
                 .channel();
+        files = folder == null ? null : new ForcedFiles(folder, () -> loops.execute(this::answerForced), this::fail);
     }
 
     /**
@@ -73,7 +87,12 @@ public final class EchoServer implements AutoCloseable {
      * @param port 0 for any that is free
      */
     public static EchoServer open(int port) {
-        return new EchoServer(port);
+        return new EchoServer(port, null);
+    }
+
+    /** As {@link #open}, but a SET is answered once two of three files in {@code folder} have a forced record for it. */
+    public static EchoServer openForcing(int port, Path folder) {
+        return new EchoServer(port, folder);
     }
 
     /** Where it listens. */
@@ -81,15 +100,42 @@ public final class EchoServer implements AutoCloseable {
         return ((java.net.InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** Waits until it is closed. */
-    public void await() throws InterruptedException {
+    /**
+     * Waits until it is closed.
+     *
+     * @throws IOException if it has ended as a file could not be written
+     */
+    public void await() throws InterruptedException, IOException {
         listening.closeFuture().await();
+        if (failure != null) {
+            throw new IOException("the echo can't write its files: " + failure, failure);
+        }
     }
 
     @Override
     public void close() {
         listening.close().syncUninterruptibly();
+        if (files != null) {
+            files.close();
+        }
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    private void fail(IOException cause) {
+        failure = cause;
+        listening.close().syncUninterruptibly();
+    }
+
+    private void answerForced() {
+        long durable = files.durable();
+        while (!unforced.isEmpty() && unforced.peek().index <= durable) {
+            Unforced write = unforced.poll();
+            write.answers.addWritten(write.requestId, NODE_ID, TERM, NODE_ID, write.index);
+            Unforced next = unforced.peek();
+            if (next == null || next.index > durable || next.answers != write.answers) {
+                write.answers.flush();
+            }
+        }
     }
 
     private void accept(Channel channel) {
@@ -166,7 +212,11 @@ public final class EchoServer implements AutoCloseable {
                         .build()));
             } else if (request instanceof SetFrame set) {
                 value = ByteString.copyFrom(set.bytes(), set.keyLength(), set.valueLength());
-                answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, ++index);
+                if (files == null) {
+                    answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, ++index);
+                } else {
+                    unforced.add(new Unforced(answers, set.id(), ++index));
+                }
             } else {
                 answers.add(answer((ClientRequest) request));
             }
@@ -175,6 +225,9 @@ public final class EchoServer implements AutoCloseable {
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
             answers.flush();
+            if (files != null) {
+                files.growTo(index);
+            }
         }
 
         @Override

@@ -51,6 +51,23 @@ final class ReportTest {
     }
 
     @Test
+    void ourOtherFormsAndTheFloorsAreNoRivals() {
+        fill();
+        for (String name : List.of("tenure-before", "tenure-dedicated", "forcing-echo")) {
+            results.add(system(name, name));
+            sample(name, Line.W1024, "ops_s", 160_000);
+        }
+        sample("tenure", Line.O2000, "p99_us", 9_000);
+        sample("forcing-echo", Line.O2000, "p99_us", 6_000);
+        sample("echo", Line.O2000, "p99_us", 100);
+        assertThat(row("W1024 SET/s").best(results).system().name()).isEqualTo("fast");
+        assertThat(row("W1024 SET/s").ratio(results, "tenure-before")).hasValue(1.25);
+        assertThat(row("O2000 p99, us").byFloor(results, "tenure")).hasValue(1.5);
+        assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
+                .contains("| | Tenure | Fast | Slow | tenure-before | tenure-dedicated | better |");
+    }
+
+    @Test
     void thePageHasEveryFigureAndEveryTrouble() {
         fill();
         String page = MarkdownReport.of(results, plan, MACHINE, "compare.png");

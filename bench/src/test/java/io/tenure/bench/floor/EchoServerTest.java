@@ -1,6 +1,7 @@
 package io.tenure.bench.floor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.bench.TenureTarget;
 import java.nio.file.Files;
@@ -29,6 +30,26 @@ final class EchoServerTest {
                 many.add(target.set("key" + i, "value"));
             }
             CompletableFuture.allOf(many.toArray(new CompletableFuture<?>[0])).get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aForcingEchoAnswersWhatTwoFilesHold() throws Exception {
+        try (EchoServer server = EchoServer.openForcing(0, folder);
+                TenureTarget target = TenureTarget.connect("127.0.0.1:" + server.port())) {
+            for (long writes = 1; writes <= 200; writes++) {
+                target.set("key", "value").get(10, TimeUnit.SECONDS);
+                long bytes = writes * Forces.RECORD_BYTES;
+                assertThat(folder.toFile().listFiles(file -> file.length() == bytes))
+                        .hasSizeBetween(2, 3);
+            }
+        }
+    }
+
+    @Test
+    void aForcingEchoEndsWithTheCauseIfItCannotWrite() {
+        try (EchoServer server = EchoServer.openForcing(0, folder.resolve("missing"))) {
+            assertThatThrownBy(server::await).hasMessageContaining("missing");
         }
     }
 
