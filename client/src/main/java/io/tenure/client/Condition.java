@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.KeyCondition;
 
 /**
@@ -65,7 +66,7 @@ public final class Condition {
 
     @Override
     public int hashCode() {
-        return wire.hashCode();
+        return Messages.hash(wire);
     }
 
     /** Without the value, which may be long. */

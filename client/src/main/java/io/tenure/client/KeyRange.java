@@ -2,6 +2,7 @@ package io.tenure.client;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Messages;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 
@@ -90,7 +91,7 @@ public final class KeyRange {
 
     @Override
     public int hashCode() {
-        return wire.hashCode();
+        return Messages.hash(wire);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import java.time.Duration;
@@ -129,7 +130,7 @@ public final class Step {
 
     @Override
     public int hashCode() {
-        return wire.hashCode();
+        return Messages.hash(wire);
     }
 
     /** Without the value, which may be long. */

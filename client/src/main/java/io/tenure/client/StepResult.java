@@ -1,5 +1,6 @@
 package io.tenure.client;
 
+import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.StepReply;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class StepResult {
 
     @Override
     public int hashCode() {
-        return wire.hashCode();
+        return Messages.hash(wire);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.io.InvalidObjectException;
 import java.io.ObjectStreamException;
@@ -74,7 +75,7 @@ public final class Transaction implements Serializable {
 
     @Override
     public int hashCode() {
-        return wire.hashCode();
+        return Messages.hash(wire);
     }
 
     @Override
