@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated
@@ -59,7 +60,7 @@ public final class LineFormat {
             if (letter != 0) {
                 escaped.append('\\').append(letter);
             } else if (needsHex(codePoint)) {
-                escaped.append(String.format("\\u%04x", codePoint));
+                escaped.append("\\u").append(HexFormat.of().toHexDigits((char) codePoint));
             } else {
                 escaped.appendCodePoint(codePoint);
             }
