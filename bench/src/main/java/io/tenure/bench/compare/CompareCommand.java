@@ -2,6 +2,7 @@ package io.tenure.bench.compare;
 
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.JvmOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
         })
 public final class CompareCommand implements Callable<Integer> {
     /** Of the JVMs of a comparison, unless others are asked for. */
-    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC";
+    public static final String JVM_OPTIONS =
+            "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.ROOM_FOR_CLASSES;
 
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
@@ -117,7 +119,9 @@ public final class CompareCommand implements Callable<Integer> {
         try {
             List<String> options = List.of(jvmOptions.strip().split("\\s+"));
             Map<String, String> machine = Machine.describe(folder, root);
-            machine.put("JVM options of nodes and clients", String.join(" ", options));
+            machine.put(
+                    "JVM options of nodes and clients",
+                    String.join(" ", options) + "; a system's own stand with its settings");
             ComparisonPlan plan = new ComparisonPlan(
                     rounds, settleSeconds, warmupSeconds, seconds, preload, kills, allSystems(), lines, folder);
             Systems programs = new Systems(
@@ -146,6 +150,9 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private void check() {
+        if (before == null && systems.contains(Systems.BEFORE)) {
+            throw usage(Systems.BEFORE + " needs --before FILE, the node.jar of an earlier build");
+        }
         if (before != null && !Files.isRegularFile(before)) {
             throw usage("--before " + before + " is no file; it takes the node.jar of an earlier build");
         }

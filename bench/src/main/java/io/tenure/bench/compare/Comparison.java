@@ -8,10 +8,7 @@ import io.tenure.bench.process.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -29,7 +26,7 @@ final class Comparison {
     static final String BY_ONE_CLIENT = "by_one_client";
 
     /** An echo has little to compile. */
-    private static final double FLOOR_SETTLE_SECONDS_MAX = 20;
+    static final int FLOOR_SETTLE_SECONDS_MAX = 20;
 
     private static final int READY_SECONDS = 60;
     private static final double FORCE_SECONDS = 1;
@@ -63,9 +60,6 @@ final class Comparison {
 
     /** Does all of it. */
     Results run(RoundListener listener) throws IOException, InterruptedException {
-        List<String> names = new ArrayList<>(plan.systems());
-        names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
-        names.removeIf(name -> plan.lines().stream().noneMatch(line -> Systems.runs(name, line)));
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int writers : new int[] {1, 3}) {
                 Forces forces = Forces.measure(plan.folder(), writers, FORCE_SECONDS);
@@ -78,12 +72,10 @@ final class Comparison {
                         forces.perSecond(),
                         forces.p50Micros()));
             }
-            for (String name : names) {
+            for (String name : plan.order(round)) {
                 run(name, round);
             }
             listener.onRoundsDone(round, results);
-            // What a machine does over time must not meet the same system in each round.
-            Collections.rotate(names, -1);
         }
         return results;
     }

@@ -1,6 +1,8 @@
 package io.tenure.bench.compare;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -12,7 +14,7 @@ import java.util.List;
  * @param seconds length of each load's window
  * @param preload keys that are written before anything is measured
  * @param kills leaders killed in each round
- * @param systems names, in the order of each round
+ * @param systems names, in the order of the first round
  * @param lines what is measured
  * @param folder for the nodes' files, on the disk in question
  */
@@ -28,7 +30,19 @@ record ComparisonPlan(
         Path folder) {
     ComparisonPlan {
         systems = List.copyOf(systems);
-        lines = List.copyOf(lines);
+        // Some go by the figures of earlier ones.
+        lines = lines.stream().distinct().sorted().toList();
+    }
+
+    /** The floors, then the systems: backwards in every second round, so that a machine's drift favours none. */
+    List<String> order(int round) {
+        List<String> names = new ArrayList<>(systems);
+        if (round % 2 == 0) {
+            Collections.reverse(names);
+        }
+        names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
+        names.removeIf(name -> lines.stream().noneMatch(line -> Systems.runs(name, line)));
+        return names;
     }
 
     /** The same with another number of rounds. */

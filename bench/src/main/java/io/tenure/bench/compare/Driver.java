@@ -41,6 +41,7 @@ public final class Driver {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double SETTLE_CYCLE_SECONDS = 10;
+    private static final double SETTLE_SHARE_OF_MANY = 0.15;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration COLLECT_EVERY = Duration.ofSeconds(1);
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
@@ -164,28 +165,32 @@ public final class Driver {
     /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes or many clients take other paths than a full load. */
     private ObjectNode settle(double seconds, int clients)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        List<Line> lines = List.of(Line.W1024, Line.W1, Line.M64, Line.W64, Line.W1);
-        int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
+        double manySeconds = clients > 1 ? seconds * SETTLE_SHARE_OF_MANY : 0;
         long done = 0;
         List<Target> others = new ArrayList<>();
         try {
             connect(clients, others);
-            for (int turn = 0; turn < turns; turn++) {
-                Line line = lines.get(turn % lines.size());
-                Load load = new Load(
-                        plan(line.workload(), line.outstanding()),
-                        line.clients() > 1 && clients > 1 ? others : List.of(contender),
-                        new Latencies(),
-                        operation -> {});
-                load.start();
-                Await.pause(Duration.ofNanos((long) (seconds * 1e9 / turns)));
-                end(load);
-                done += load.done();
+            if (!others.isEmpty()) {
+                done += keepBusy(Line.M64, others, manySeconds);
             }
         } finally {
             others.forEach(Target::close);
         }
+        List<Line> lines = List.of(Line.W1024, Line.W1, Line.W64, Line.W1);
+        int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
+        for (int turn = 0; turn < turns; turn++) {
+            done += keepBusy(lines.get(turn % lines.size()), List.of(contender), (seconds - manySeconds) / turns);
+        }
         return JSON.createObjectNode().put("ops", done);
+    }
+
+    /** Returns how many operations were done. */
+    private static long keepBusy(Line line, List<Target> clients, double seconds) throws InterruptedException {
+        Load load = new Load(plan(line.workload(), line.outstanding()), clients, new Latencies(), operation -> {});
+        load.start();
+        Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
+        end(load);
+        return load.done();
     }
 
     /** Adds so many clients, unless one is wanted: that is the contender itself. */

@@ -49,6 +49,7 @@ final class MarkdownReport {
                 Driver.KEYS,
                 Driver.VALUE_BYTES));
         line("");
+        line("- order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
         machine.forEach((name, fact) -> line("- " + name + ": " + fact));
         line("- forces per second of the disk, 192 bytes appended each: "
                 + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
@@ -153,7 +154,9 @@ final class MarkdownReport {
                 "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and forces. The floor"
                         + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
                         + " concurrent forces. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
-                        + " a write only after two of three threads have appended and forced it, in groups. Each figure as a multiple of its floor:");
+                        + " a write only after two of three threads have appended and forced it, in groups; it has no way between nodes."
+                        + " The echoes are warmed up for " + Comparison.FLOOR_SETTLE_SECONDS_MAX
+                        + " s at most. Each figure as a multiple of its floor:");
         line("");
         line("| | floor | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
         line("|---|---:|" + "---:|".repeat(compared().size()));

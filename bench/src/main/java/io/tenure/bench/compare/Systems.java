@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Makes the nodes of any system, Tenure and the echo included.
  *
  * @param nodeJar Tenure's program
- * @param beforeJar an earlier one to hold it against, or null
+ * @param beforeJar an earlier one to hold it against; null unless {@link #BEFORE} is made
  * @param benchJar the program that this class is in
  * @param peersJar the program that knows the other systems
  * @param jvmOptions of every JVM, nodes and clients alike
@@ -90,13 +90,13 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
-        List<String> options = joined(JvmOptions.split(JvmOptions.WARM_SOON), jvmOptions);
+        List<String> options = joined(JvmOptions.split(JvmOptions.SHORT_COMPILES), jvmOptions);
         ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
         List<String> told = List.of(
                 "default settings, profile lan: forced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
-                "nodes with " + JvmOptions.WARM_SOON + ", as its own scripts start them",
+                "nodes with " + JvmOptions.SHORT_COMPILES + ", as its own scripts start them",
                 "one SDK client; those of M64 share a thread");
         return new Made(
                 new TenureContestant(plan, this::drive),
@@ -109,9 +109,6 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private Made before(Path folder) throws IOException {
-        if (beforeJar == null) {
-            throw new UnavailableException("it needs --before FILE, the node.jar of an earlier build");
-        }
         return new Made(
                 new TenureContestant(
                         new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions), this::drive),

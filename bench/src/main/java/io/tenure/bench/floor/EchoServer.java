@@ -31,6 +31,8 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -57,13 +59,16 @@ public final class EchoServer implements AutoCloseable {
     private final ForcedFiles files;
 
     private final Deque<Unforced> unforced = new ArrayDeque<>();
-    private volatile IOException failure;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private record Unforced(FrameGroup answers, long requestId, long index) {}
 
     private EchoServer(int port, Path folder) {
         Transport transport = Transport.best();
         loops = transport.newGroup(1, new DefaultThreadFactory("echo", true));
+        files = folder == null
+                ? null
+                : new ForcedFiles(folder, () -> loops.execute(this::answerForced), ended::completeExceptionally);
         listening = new ServerBootstrap()
                 .group(loops)
                 .channel(transport.serverChannel())
@@ -78,7 +83,6 @@ public final class EchoServer implements AutoCloseable {
                 .bind(InetAddress.getLoopbackAddress(), port)
                 .syncUninterruptibly()
                 .channel();
-        files = folder == null ? null : new ForcedFiles(folder, () -> loops.execute(this::answerForced), this::fail);
     }
 
     /**
@@ -103,12 +107,13 @@ public final class EchoServer implements AutoCloseable {
     /**
      * Waits until it is closed.
      *
-     * @throws IOException if it has ended as a file could not be written
+     * @throws IOException if a file can't be written
      */
     public void await() throws InterruptedException, IOException {
-        listening.closeFuture().await();
-        if (failure != null) {
-            throw new IOException("the echo can't write its files: " + failure, failure);
+        try {
+            ended.get();
+        } catch (ExecutionException e) {
+            throw new IOException("the echo can't write its files: " + e.getCause(), e.getCause());
         }
     }
 
@@ -119,11 +124,7 @@ public final class EchoServer implements AutoCloseable {
             files.close();
         }
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
-    }
-
-    private void fail(IOException cause) {
-        failure = cause;
-        listening.close().syncUninterruptibly();
+        ended.complete(null);
     }
 
     private void answerForced() {

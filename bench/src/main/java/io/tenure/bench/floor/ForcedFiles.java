@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 
@@ -21,9 +22,10 @@ final class ForcedFiles implements AutoCloseable {
     static final int FILES = 3;
     private static final int GROUP_RECORDS_MAX = 4096;
 
-    private final Runnable onForced;
+    private final Runnable onDurable;
     private final Consumer<IOException> onFailure;
     private final AtomicLongArray forced = new AtomicLongArray(FILES);
+    private final AtomicLong told = new AtomicLong();
     private final List<Semaphore> bells = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile long wanted;
@@ -32,17 +34,19 @@ final class ForcedFiles implements AutoCloseable {
     /**
      * Starts the threads, which make their files in {@code folder}.
      *
-     * @param onForced called after each force, on the file's thread
+     * @param onDurable called when {@link #durable} has grown, on a file's thread
      * @param onFailure called on the thread of a file that takes nothing more
      */
-    ForcedFiles(Path folder, Runnable onForced, Consumer<IOException> onFailure) {
-        this.onForced = onForced;
+    ForcedFiles(Path folder, Runnable onDurable, Consumer<IOException> onFailure) {
+        this.onDurable = onDurable;
         this.onFailure = onFailure;
         for (int i = 0; i < FILES; i++) {
             int file = i;
             Semaphore bell = new Semaphore(0);
             bells.add(bell);
-            threads.add(new Thread(() -> keepUp(folder, file, bell), "echo-file-" + file));
+            Thread thread = new Thread(() -> keepUp(folder, file, bell), "echo-file-" + file);
+            thread.setDaemon(true);
+            threads.add(thread);
         }
         threads.forEach(Thread::start);
     }
@@ -80,7 +84,10 @@ final class ForcedFiles implements AutoCloseable {
                 }
                 channel.force(false);
                 forced.addAndGet(file, records);
-                onForced.run();
+                long durable = durable();
+                if (told.getAndAccumulate(durable, Math::max) < durable) {
+                    onDurable.run();
+                }
             }
         } catch (IOException e) {
             onFailure.accept(e);

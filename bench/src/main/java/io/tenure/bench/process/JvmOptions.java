@@ -15,8 +15,13 @@ public final class JvmOptions {
     static final String SHORT_PAUSES =
             "-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10";
 
-    /** With these the compiler is done in a third of the time, its code is no slower, and loading classes causes no full collection. */
-    public static final String WARM_SOON = "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m";
+    /** With these the compiler is done in a third of the time, and its code is no slower. */
+    public static final String SHORT_COMPILES = "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120";
+
+    /** With this, loading classes causes no full collection. */
+    public static final String ROOM_FOR_CLASSES = "-XX:MetaspaceSize=64m";
+
+    static final String WARM_SOON = SHORT_COMPILES + " " + ROOM_FOR_CLASSES;
 
     /** A heap of one size, touched beforehand, in huge pages where there are any; G1 on a single core, too, unless another collector is asked for. */
     private static final List<String> ALONE = List.of(

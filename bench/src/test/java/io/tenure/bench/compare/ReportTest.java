@@ -68,6 +68,13 @@ final class ReportTest {
     }
 
     @Test
+    void everySecondRoundGoesBackwards() {
+        assertThat(plan.order(1)).containsExactly("echo", "forcing-echo", "tenure", "fast", "slow");
+        assertThat(plan.order(2)).containsExactly("echo", "forcing-echo", "slow", "fast", "tenure");
+        assertThat(plan.order(3)).isEqualTo(plan.order(1));
+    }
+
+    @Test
     void thePageHasEveryFigureAndEveryTrouble() {
         fill();
         String page = MarkdownReport.of(results, plan, MACHINE, "compare.png");

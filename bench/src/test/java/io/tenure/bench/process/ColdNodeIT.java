@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,9 +23,9 @@ final class ColdNodeIT {
     /** A map in a message would, and so would its {@code hashCode} or {@code toString}. */
     @Test
     void noRequestLoadsTheDescriptorsOfProtobuf() throws Exception {
-        Path loaded = folder.resolve("loaded.txt");
-        ClusterPlan plan = ClusterPlan.of(1, ClusterPlan.nodeJarOfThisBuild(), folder, "lan")
-                .withJvmOption("-Xlog:class+load:file=" + loaded + ":none");
+        Path logs = Files.createDirectory(folder.resolve("loaded"));
+        ClusterPlan plan = ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "lan")
+                .withJvmOption("-Xlog:class+load:file=" + logs.resolve("%p.txt") + ":none");
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
             cluster.startAll();
             cluster.awaitLeader(PATIENCE);
@@ -37,7 +39,10 @@ final class ColdNodeIT {
                 client.slowWrites();
             }
         }
-        List<String> classes = Files.readAllLines(loaded);
+        List<String> classes = new ArrayList<>();
+        for (File log : logs.toFile().listFiles()) {
+            classes.addAll(Files.readAllLines(log.toPath()));
+        }
         assertThat(classes).anyMatch(line -> line.startsWith("io.tenure.protocol.proto.NodeStatus "));
         assertThat(classes.stream().filter(line -> line.startsWith("com.google.protobuf.DescriptorProtos")))
                 .isEmpty();
