@@ -38,20 +38,28 @@ final class ReadmeTest {
         JsonNode results = new ObjectMapper()
                 .readTree(Readme.ROOT.resolve("bench/results/compare.json").toFile());
         List<String> titles = StreamSupport.stream(results.get("systems").spliterator(), false)
-                .filter(system -> !system.get("name").asText().equals("echo"))
+                .filter(ReadmeTest::isInTable)
                 .map(system -> system.get("title").asText())
                 .toList();
         List<String> lines = Readme.read().lines();
         int table = lines.indexOf("| | " + String.join(" | ", titles) + " |");
         assertThat(table).as("the table of %s", titles).isPositive();
-        assertThat(lines.subList(table + 2, table + 7))
+        assertThat(lines.subList(table + 2, table + 9))
                 .containsExactly(
                         "| SET/s, 1,024 under way | " + medians(results, "W1024 SET/s", "%,.0f"),
                         "| SET/s, 64 under way | " + medians(results, "W64 SET/s", "%,.0f"),
+                        "| SET/s, 64 clients with one each | " + medians(results, "M64 SET/s", "%,.0f"),
                         "| SET, one at a time, p50 | " + medians(results, "W1 p50, us", "%s ms"),
+                        "| SET, one at a time, p99 | " + medians(results, "W1 p99, us", "%s ms"),
                         "| linearizable GET/s, 64 under way | " + medians(results, "R64 GET/s", "%,.0f"),
                         "| longest gap after `kill -9` of the leader | "
                                 + medians(results, "longest gap after kill -9 of the leader, ms", "%s s"));
+    }
+
+    /** Not the floors, nor other forms of Tenure. */
+    private static boolean isInTable(JsonNode system) {
+        String name = system.get("name").asText();
+        return !name.endsWith("echo") && !name.startsWith("tenure-");
     }
 
     /** The cells of a row; with %s a thousandth of each figure, to two digits. */
@@ -63,7 +71,7 @@ final class ReadmeTest {
         StringBuilder cells = new StringBuilder();
         for (JsonNode system : results.get("systems")) {
             JsonNode median = row.get("medians").get(system.get("name").asText());
-            if (!system.get("name").asText().equals("echo")) {
+            if (isInTable(system)) {
                 double value = median.asDouble();
                 Object shown = format.startsWith("%s")
                         ? new BigDecimal(value / 1000).round(new MathContext(2)).toPlainString()
