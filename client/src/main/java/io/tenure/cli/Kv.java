@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -521,7 +522,10 @@ public final class Kv implements Callable<Integer> {
 
     @Command(name = "slow", description = "Shows the slowest writes of late, and where their time went at the leader.")
     int slow() {
+        // At the same time: a node that is silent takes a whole timeout.
+        CompletableFuture<List<String>> missing = client().statusAsync().handle(SlowTable::missing);
         SlowTable.print(out, format, client().slowWrites());
+        missing.join().forEach(spec.commandLine().getErr()::println);
         return DONE;
     }
 

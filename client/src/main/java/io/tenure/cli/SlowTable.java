@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.Kv.Format;
+import io.tenure.client.ClusterStatus;
 import io.tenure.client.SlowWrite;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,6 +30,19 @@ final class SlowTable {
                     Stream.concat(Stream.of(COLUMNS), writes.stream().map(SlowTable::row))
                             .toList());
         }
+    }
+
+    /** Lines that tell whose writes the table lacks: without those of a former leader it may look healthy. */
+    static List<String> missing(ClusterStatus status, Throwable failure) {
+        if (failure != null) {
+            return List.of("kv: nodes may be missing here: " + failure.getMessage());
+        }
+        return status.nodes().stream()
+                .filter(node -> node.report().isEmpty())
+                .map(node -> "kv: the writes of "
+                        + (node.id().isPresent() ? "node " + node.id().getAsInt() : node.address())
+                        + " are missing here: " + node.error())
+                .toList();
     }
 
     private static List<String> row(SlowWrite write) {

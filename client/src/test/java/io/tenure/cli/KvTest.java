@@ -171,6 +171,17 @@ class KvTest {
     }
 
     @Test
+    void slowTellsWhoseWritesAreMissing() {
+        assertThat(kv("slow")).isZero();
+        assertThat(err.toString()).isEmpty();
+        cluster.kill(2);
+        assertThat(kv("--timeout", "1s", "slow")).isZero();
+        assertThat(err.toString())
+                .startsWith("kv: the writes of node 2 are missing here: ")
+                .hasLineCount(1);
+    }
+
+    @Test
     void placementTellsWhatClientsWouldWaitFor() {
         assertThat(kv("placement")).isEqualTo(2);
         assertThat(err).hasToString("kv: not done: no leader has answered that knows the distances\n");
