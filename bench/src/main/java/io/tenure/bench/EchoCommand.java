@@ -1,6 +1,7 @@
 package io.tenure.bench;
 
 import io.tenure.bench.floor.EchoServer;
+import io.tenure.bench.process.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -24,6 +25,10 @@ final class EchoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
+        String wrong = folder == null ? "" : Folders.wrongWithDisk(folder, "--force-in");
+        if (!wrong.isEmpty()) {
+            throw new IOException(wrong);
+        }
         try (EchoServer server = folder == null ? EchoServer.open(port) : EchoServer.openForcing(port, folder)) {
             System.out.println("echoes on 127.0.0.1:" + server.port());
             server.await();
