@@ -3,6 +3,7 @@
 # machine, the same loads, forced to disk, interleaved over rounds. Prints a table and writes it, as Markdown, JSON and PNG.
 #
 #   bench/compare.sh [--rounds N] [--seconds S] [--warmup S]   3 rounds, windows of 10 s after 5 s of warm-up
+#                    [--steady-seconds S]     windows at a steady rate; three times --seconds
 #                    [--settle S]             writes before all windows, in which compilers do most of their work; 90
 #                    [--systems A,B,...]      of tenure, aeron, jraft, etcd, ratis, ratis-eager, zookeeper; jraft-quorum, tenure-dedicated
 #                    [--before FILE]          node.jar of an earlier build, measured beside this one as tenure-before
@@ -18,7 +19,7 @@
 #
 # etcd and Redis are the programs of this machine's distribution: each is installed if apt-get and the right to use it are there,
 # and left out by name otherwise. The other systems come from the registry that Maven uses. A system that can't be run is named
-# with the reason. Exit code 0: measured; 1: nothing could be measured; 2: it could not run.
+# with the reason. Exit code 0: measured; 1: bad arguments, or nothing could be measured; 2: it could not be built or started.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 me="compare.sh"

@@ -44,6 +44,7 @@ final class BenchTest {
                         + " negative",
                 "compare --settle -1           | compare: --seconds must be greater than 0, --warmup and --settle not"
                         + " negative",
+                "compare --steady-seconds 0    | compare: --steady-seconds must be greater than 0",
                 "compare-redis --rounds 0      | compare-redis: --rounds must be at least 1",
                 "compare-redis --settle -1     | compare-redis: --seconds must be greater than 0, --warmup and --settle"
                         + " not negative",

@@ -37,6 +37,7 @@ public final class CompareCommand implements Callable<Integer> {
     public static final String JVM_OPTIONS =
             "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.ROOM_FOR_CLASSES;
 
+    private static final int STEADY_WINDOWS = 3;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
@@ -44,6 +45,14 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
     private double seconds = 10;
+
+    @Option(
+            names = "--steady-seconds",
+            paramLabel = "S",
+            description =
+                    "window of O2000, O12000 and O50000 (three times --seconds). In a few seconds, one snapshot or full"
+                            + " collection more or less decides p99")
+    private Double steadySeconds;
 
     @Option(
             names = "--settle",
@@ -123,7 +132,16 @@ public final class CompareCommand implements Callable<Integer> {
                     "JVM options of nodes and clients",
                     String.join(" ", options) + "; a system's own stand with its settings");
             ComparisonPlan plan = new ComparisonPlan(
-                    rounds, settleSeconds, warmupSeconds, seconds, preload, kills, allSystems(), lines, folder);
+                    rounds,
+                    settleSeconds,
+                    warmupSeconds,
+                    seconds,
+                    steadySeconds != null ? steadySeconds : STEADY_WINDOWS * seconds,
+                    preload,
+                    kills,
+                    allSystems(),
+                    lines,
+                    folder);
             Systems programs = new Systems(
                     node,
                     before == null ? null : before.toAbsolutePath(),
@@ -161,6 +179,9 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (!(seconds > 0) || !(warmupSeconds >= 0) || !(settleSeconds >= 0)) {
             throw usage("--seconds must be greater than 0, --warmup and --settle not negative");
+        }
+        if (steadySeconds != null && !(steadySeconds > 0)) {
+            throw usage("--steady-seconds must be greater than 0");
         }
     }
 

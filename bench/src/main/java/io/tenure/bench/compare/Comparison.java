@@ -19,9 +19,6 @@ import java.util.function.Consumer;
  * others go on. One thread.
  */
 final class Comparison {
-    /** Window of {@link Line#COLD}. */
-    static final int COLD_SECONDS = 20;
-
     /** A figure of {@link Line#M64}: its rate by that of {@link Line#W64} in the same round. */
     static final String BY_ONE_CLIENT = "by_one_client";
 
@@ -153,7 +150,7 @@ final class Comparison {
     private Map<String, Double> load(String name, int round, Line line, Contestant contestant, DriverProcess driver)
             throws IOException, InterruptedException {
         double warmupSeconds = line == Line.COLD ? 0 : plan.warmupSeconds();
-        double seconds = line == Line.COLD ? COLD_SECONDS : plan.seconds();
+        double seconds = plan.windowSeconds(line);
         String order = "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
                 + line.opsPerSecond() + " " + line.clients();
         // Compare-and-set first tries every key.

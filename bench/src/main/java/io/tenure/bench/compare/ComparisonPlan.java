@@ -12,6 +12,7 @@ import java.util.List;
  * @param settleSeconds of full load before anything is measured, in which compilers do most of their work
  * @param warmupSeconds of each load, before its window
  * @param seconds length of each load's window
+ * @param steadySeconds the same of loads at a steady rate
  * @param preload keys that are written before anything is measured
  * @param kills leaders killed in each round
  * @param systems names, in the order of the first round
@@ -23,11 +24,15 @@ record ComparisonPlan(
         double settleSeconds,
         double warmupSeconds,
         double seconds,
+        double steadySeconds,
         int preload,
         int kills,
         List<String> systems,
         List<Line> lines,
         Path folder) {
+    /** Window of {@link Line#COLD}. */
+    static final int COLD_SECONDS = 20;
+
     ComparisonPlan {
         systems = List.copyOf(systems);
         // Some go by the figures of earlier ones.
@@ -45,8 +50,17 @@ record ComparisonPlan(
         return names;
     }
 
+    /** How long a load is measured. */
+    double windowSeconds(Line line) {
+        if (line == Line.COLD) {
+            return COLD_SECONDS;
+        }
+        return line.opsPerSecond() > 0 ? steadySeconds : seconds;
+    }
+
     /** The same with another number of rounds. */
     ComparisonPlan withRounds(int count) {
-        return new ComparisonPlan(count, settleSeconds, warmupSeconds, seconds, preload, kills, systems, lines, folder);
+        return new ComparisonPlan(
+                count, settleSeconds, warmupSeconds, seconds, steadySeconds, preload, kills, systems, lines, folder);
     }
 }

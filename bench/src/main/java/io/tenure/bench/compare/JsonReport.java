@@ -23,6 +23,7 @@ final class JsonReport {
                 .put("settle_s", plan.settleSeconds())
                 .put("warmup_s", plan.warmupSeconds())
                 .put("window_s", plan.seconds())
+                .put("steady_window_s", plan.steadySeconds())
                 .put("preload", plan.preload())
                 .put("kills", plan.kills())
                 .put("keys", Driver.KEYS)

@@ -37,14 +37,15 @@ final class MarkdownReport {
                         + " which every system starts on empty folders of the same disk, is warmed up for %s s, and runs all"
                         + " lines; windows of %s"
                         + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 under"
-                        + " way; COLD: W1 in the first " + Comparison.COLD_SECONDS
+                        + " way; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
                         + " s; M64: 64 clients with one SET each; O2000, O12000, O50000: so many SET/s"
-                        + " whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
+                        + " for %s s, whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
                         + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values.",
                 plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
                 plain(plan.settleSeconds()),
                 plain(plan.seconds()),
                 plain(plan.warmupSeconds()),
+                plain(plan.steadySeconds()),
                 Driver.KEY_BYTES,
                 Driver.KEYS,
                 Driver.VALUE_BYTES));

@@ -212,6 +212,9 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
         if (name.equals(FORCING_ECHO)) {
             return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.FORCING_ECHO);
         }
+        if (name.equals(ECHO) && line.opsPerSecond() > 0) {
+            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.ECHO_AND_FORCE);
+        }
         return line.isLoad() || !name.equals(ECHO);
     }
 

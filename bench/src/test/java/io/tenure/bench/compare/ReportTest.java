@@ -23,7 +23,7 @@ final class ReportTest {
 
     private final Results results = new Results();
     private final ComparisonPlan plan = new ComparisonPlan(
-            3, 20, 5, 10, 1000, 1, List.of("tenure", "fast", "slow"), List.of(Line.values()), Path.of("x"));
+            3, 20, 5, 10, 45, 1000, 1, List.of("tenure", "fast", "slow"), List.of(Line.values()), Path.of("x"));
 
     @Test
     void mediansAreTheMiddle() {
@@ -72,6 +72,17 @@ final class ReportTest {
         assertThat(plan.order(1)).containsExactly("echo", "forcing-echo", "tenure", "fast", "slow");
         assertThat(plan.order(2)).containsExactly("echo", "forcing-echo", "slow", "fast", "tenure");
         assertThat(plan.order(3)).isEqualTo(plan.order(1));
+    }
+
+    @Test
+    void steadyRatesHaveAWindowOfTheirOwn() throws Exception {
+        assertThat(plan.windowSeconds(Line.W1)).isEqualTo(10);
+        assertThat(plan.windowSeconds(Line.COLD)).isEqualTo(20);
+        assertThat(plan.withRounds(1).windowSeconds(Line.O12000)).isEqualTo(45);
+        assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
+                .contains("windows of 10 s after 5 s", "so many SET/s for 45 s");
+        JsonNode root = new ObjectMapper().readTree(JsonReport.of(results, plan, MACHINE));
+        assertThat(root.findValue("steady_window_s").asDouble()).isEqualTo(45);
     }
 
     @Test
