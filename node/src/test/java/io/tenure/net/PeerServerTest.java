@@ -7,6 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -45,6 +47,24 @@ class PeerServerTest {
     @AfterEach
     void close() {
         node.close();
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Netty's allocators hand out no other kind of handle.
+    void aReadHasRoomForSeveralAnswersHoweverShortTheLastWere() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        node.server.accept(channel);
+        RecvByteBufAllocator.Handle reads =
+                channel.config().getRecvByteBufAllocator().newHandle();
+        for (int i = 0; i < 100; i++) {
+            reads.reset(channel.config());
+            reads.attemptedBytesRead(reads.guess());
+            reads.lastBytesRead(40);
+            reads.readComplete();
+        }
+        channel.finishAndReleaseAll();
+
+        assertThat(reads.guess()).isGreaterThanOrEqualTo(1024);
     }
 
     static Stream<Arguments> refusals() {

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +46,24 @@ final class EchoServerTest {
                         .hasSizeBetween(2, 3);
             }
         }
+    }
+
+    @Test
+    void aForcingEchoForcesTwoFilesForEachLoneWrite(@TempDir Path recorded) throws Exception {
+        Path events = recorded.resolve("forces.jfr");
+        try (Recording recording = new Recording();
+                EchoServer server = EchoServer.openForcing(0, folder);
+                TenureTarget target = TenureTarget.connect("127.0.0.1:" + server.port())) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            for (int i = 0; i < 50; i++) {
+                target.set("key", "value").get(10, TimeUnit.SECONDS);
+            }
+            recording.dump(events);
+        }
+        assertThat(RecordingFile.readAllEvents(events))
+                .filteredOn(force -> String.valueOf(force.getString("path")).startsWith(folder.toString()))
+                .hasSizeGreaterThanOrEqualTo(2 * 50);
     }
 
     @Test
