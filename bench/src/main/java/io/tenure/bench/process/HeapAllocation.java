@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
@@ -17,6 +18,7 @@ import javax.management.remote.JMXServiceURL;
 public final class HeapAllocation implements AutoCloseable {
     private final JMXConnector connector;
     private final ThreadMXBean threads;
+    private final Map<Long, Long> bytesByThread = new HashMap<>();
 
     private HeapAllocation(JMXConnector connector) throws IOException {
         this.connector = connector;
@@ -46,15 +48,19 @@ public final class HeapAllocation implements AutoCloseable {
     }
 
     /**
-     * Bytes that the threads alive now have allocated since they began.
+     * Bytes that its threads have allocated. One that has ended counts with what it had at the last call before.
      *
      * @throws IOException if the JVM does not answer any more
      */
     public long bytes() throws IOException {
         try {
-            return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
-                    .filter(bytes -> bytes > 0) // -1 stands for one that has just ended.
-                    .sum();
+            long[] ids = threads.getAllThreadIds();
+            long[] bytes = threads.getThreadAllocatedBytes(ids);
+            for (int i = 0; i < ids.length; i++) {
+                // -1 stands for one that has just ended.
+                bytesByThread.merge(ids[i], Math.max(0, bytes[i]), Math::max);
+            }
+            return bytesByThread.values().stream().mapToLong(Long::longValue).sum();
         } catch (UndeclaredThrowableException e) {
             throw new IOException("a JVM does not tell what it allocates: " + e.getCause(), e);
         }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,22 +24,42 @@ final class HeapAllocationTest {
 
     @Test
     void countsWhatAnotherJvmAllocates() throws Exception {
+        start(Allocating.class);
+        try (BufferedReader answers = process.inputReader();
+                HeapAllocation heap = awaitJvm(answers)) {
+            long before = heap.bytes();
+            tell();
+            assertThat(answers.readLine()).isEqualTo("done");
+            assertThat(heap.bytes() - before)
+                    .isBetween((long) BLOCKS * BLOCK_BYTES, (long) (BLOCKS + 10) * BLOCK_BYTES);
+        }
+    }
+
+    @Test
+    void aThreadThatEndsTakesNothingAway() throws Exception {
+        start(Ending.class);
+        try (BufferedReader answers = process.inputReader();
+                HeapAllocation heap = awaitJvm(answers)) {
+            long before = heap.bytes();
+            tell();
+            assertThat(answers.readLine()).isEqualTo("ended");
+            assertThat(heap.bytes()).isGreaterThanOrEqualTo(before);
+        }
+    }
+
+    private void start(Class<?> main) throws IOException {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Allocating.class.getName())
+                        main.getName())
                 .start();
-        try (BufferedReader answers = process.inputReader();
-                HeapAllocation heap = awaitJvm(answers)) {
-            long before = heap.bytes();
-            process.getOutputStream().write('\n');
-            process.getOutputStream().flush();
-            assertThat(answers.readLine()).isEqualTo("done");
-            assertThat(heap.bytes() - before)
-                    .isBetween((long) BLOCKS * BLOCK_BYTES, (long) (BLOCKS + 10) * BLOCK_BYTES);
-        }
+    }
+
+    private void tell() throws IOException {
+        process.getOutputStream().write('\n');
+        process.getOutputStream().flush();
     }
 
     private HeapAllocation awaitJvm(BufferedReader answers) throws IOException {
@@ -51,6 +72,26 @@ final class HeapAllocationTest {
         process = new ProcessBuilder("sleep", "60").start();
         assertThat(HeapAllocation.of(process.pid())).isEmpty();
         assertThat(process.isAlive()).isTrue();
+    }
+
+    /** Has a thread that has allocated much, and ends when it is told to. */
+    static final class Ending {
+        private Ending() {}
+
+        public static void main(String[] arguments) throws IOException, InterruptedException {
+            Semaphore told = new Semaphore(0);
+            Thread thread = new Thread(() -> {
+                byte[] blocks = new byte[BLOCKS * BLOCK_BYTES];
+                System.out.println(blocks.length > 0 ? "ready" : "not ready");
+                told.acquireUninterruptibly();
+            });
+            thread.start();
+            while (System.in.read() >= 0) {
+                told.release();
+                thread.join();
+                System.out.println("ended");
+            }
+        }
     }
 
     /** Allocates when it is told to. */
