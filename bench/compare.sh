@@ -14,7 +14,8 @@
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs
 #                    [--jvm-options OPTIONS]  of every JVM, nodes and clients; the same heap for all
 #   bench/compare.sh --redis                  instead: Tenure's Redis port beside Redis, in four minutes; redis.md and redis.json.
-#                                             3 rounds, windows of 3 s after 0.3 s, --settle 90 once; no --systems, --workloads, --kills
+#                                             3 rounds, windows of 3 s after 0.3 s, --settle 90 once; no --systems, --workloads, --kills,
+#                                             --steady-seconds
 #   bench/compare.sh [--redis] --help         everything else
 #
 # etcd and Redis are the programs of this machine's distribution: each is installed if apt-get and the right to use it are there,

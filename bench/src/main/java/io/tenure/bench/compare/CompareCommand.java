@@ -37,7 +37,7 @@ public final class CompareCommand implements Callable<Integer> {
     public static final String JVM_OPTIONS =
             "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.ROOM_FOR_CLASSES;
 
-    private static final int STEADY_WINDOWS = 3;
+    private static final int STEADY_WINDOW_FACTOR = 3;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
@@ -50,7 +50,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--steady-seconds",
             paramLabel = "S",
             description =
-                    "window of O2000, O12000 and O50000 (three times --seconds). In a few seconds, one snapshot or full"
+                    "window of O2000, O12000 and O50000 (three times --seconds). In a short window, one snapshot or full"
                             + " collection more or less decides p99")
     private Double steadySeconds;
 
@@ -136,7 +136,7 @@ public final class CompareCommand implements Callable<Integer> {
                     settleSeconds,
                     warmupSeconds,
                     seconds,
-                    steadySeconds != null ? steadySeconds : STEADY_WINDOWS * seconds,
+                    steadySeconds != null ? steadySeconds : STEADY_WINDOW_FACTOR * seconds,
                     preload,
                     kills,
                     allSystems(),

@@ -88,7 +88,7 @@ final class Comparison {
                 measure(name, round, contestant, folder);
             }
         } catch (IOException | IllegalStateException e) {
-            trouble(new Results.Trouble(name, round, null, oneLine(e)));
+            trouble(new Results.Trouble(name, round, null, reasonOf(e)));
         } finally {
             Folders.remove(folder);
         }
@@ -134,7 +134,7 @@ final class Comparison {
                 add(new Results.Sample(name, round, line, load(name, round, line, contestant, driver)));
             }
         } catch (IOException | IllegalStateException e) {
-            trouble(new Results.Trouble(name, round, line, oneLine(e)));
+            trouble(new Results.Trouble(name, round, line, reasonOf(e)));
         }
     }
 
@@ -269,10 +269,8 @@ final class Comparison {
     }
 
     /** Without the folder of this run, which is gone when people read it. */
-    private String oneLine(Exception error) {
+    private String reasonOf(Exception error) {
         String message = error.getMessage() == null ? error.toString() : error.getMessage();
-        return message.replace(plan.folder().toString(), "DIR")
-                .replaceAll("\\s+", " ")
-                .strip();
+        return message.replace(plan.folder().toString(), "DIR");
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * @param settleSeconds of full load before anything is measured, in which compilers do most of their work
  * @param warmupSeconds of each load, before its window
  * @param seconds length of each load's window
- * @param steadySeconds the same of loads at a steady rate
+ * @param steadySeconds length of the window of a load at a steady rate
  * @param preload keys that are written before anything is measured
  * @param kills leaders killed in each round
  * @param systems names, in the order of the first round

@@ -26,8 +26,13 @@ final class Results {
      * What could not be measured.
      *
      * @param line null if the system as a whole did not come to work
+     * @param reason is made one line: other systems' messages may quote raw bytes
      */
-    record Trouble(String system, int round, Line line, String reason) {}
+    record Trouble(String system, int round, Line line, String reason) {
+        Trouble {
+            reason = reason.replaceAll("[\\s\\p{Cc}]+", " ").strip();
+        }
+    }
 
     void add(SystemInfo system) {
         systems.put(system.name(), system);

@@ -68,6 +68,14 @@ final class ReportTest {
     }
 
     @Test
+    void everyFloorIsMeasuredInTheLineOfItsRow() {
+        assertThat(Row.ALL).filteredOn(row -> row.floor() != Row.Floor.NONE).allSatisfy(row -> {
+            String echo = row.floor() == Row.Floor.FORCING_ECHO ? Systems.FORCING_ECHO : Systems.ECHO;
+            assertThat(Systems.runs(echo, row.line())).as(row.label()).isTrue();
+        });
+    }
+
+    @Test
     void everySecondRoundGoesBackwards() {
         assertThat(plan.order(1)).containsExactly("echo", "forcing-echo", "tenure", "fast", "slow");
         assertThat(plan.order(2)).containsExactly("echo", "forcing-echo", "slow", "fast", "tenure");
@@ -102,6 +110,13 @@ final class ReportTest {
                 .contains("- slow, round 1, R64: it fell over")
                 .contains("- **Slow** 1.0: sync on. *Beware.*")
                 .doesNotContain("GET/s |");
+    }
+
+    @Test
+    void rawBytesInATroubleDoNotReachThePage() {
+        results.add(new Results.Trouble("slow", 1, Line.R64, "failed:\n\1\0\20key\n"));
+        assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
+                .contains("- slow, round 1, R64: failed: key\n");
     }
 
     @Test
