@@ -2,7 +2,6 @@ package io.tenure.http;
 
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
@@ -15,7 +14,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.tenure.net.HeldBytes;
+import io.tenure.net.ClientMemory;
 import io.tenure.net.SparseLog;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -27,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the requests of one connection, one after the other; the next is begun when the last answer has left. */
-final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> implements HeldBytes.Holder {
+final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
 
     /** Beyond the time-out of any request: the network thread hangs. */
@@ -36,7 +35,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private record Waiting(int bodyBytes, Supplier<CompletableFuture<Response>> answer) {}
 
     private final Routes routes;
-    private final HeldBytes heldBytes;
+    private final ClientMemory.Account memory;
     private final SparseLog sparseLog;
     private final int bodyBytesMax;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -49,9 +48,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Of the bodies of requests that are not answered; the aggregator reads on to the end of a body, paused or not. */
     private long waitingBytes;
 
-    HttpConnection(Routes routes, HeldBytes heldBytes, SparseLog sparseLog, int bodyBytesMax) {
+    HttpConnection(Routes routes, ClientMemory.Account memory, SparseLog sparseLog, int bodyBytesMax) {
         this.routes = routes;
-        this.heldBytes = heldBytes;
+        this.memory = memory;
         this.sparseLog = sparseLog;
         this.bodyBytesMax = bodyBytesMax;
     }
@@ -63,7 +62,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
                 int bytes = message instanceof HttpContent part ? part.content().readableBytes() : 0;
                 partBytes = Math.min(bodyBytesMax, partBytes + bytes);
-                heldBytes.grow(bytes);
+                count();
                 super.channelRead(ctx, message);
             }
 
@@ -95,12 +94,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        heldBytes.add(this);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        heldBytes.remove(this);
         waiting.clear();
     }
 
@@ -165,22 +162,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             context.writeAndFlush(response.toNetty())
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                     .addListener(sent -> answerNext());
-            heldBytes.grow(response.body().size());
+            count();
         }
     }
 
-    @Override
-    public long heldBytes() {
-        ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
-        return partBytes + waitingBytes + (unread == null ? 0 : unread.totalPendingWriteBytes());
-    }
-
-    @Override
-    public void letGo() {
-        sparseLog.warn(
-                "closed an HTTP connection from {}: clients have sent so much in part, or left unread, that there is no memory for more",
-                context.channel().remoteAddress());
-        close();
+    private void count() {
+        memory.hold(partBytes + waitingBytes);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.net.ClientServerLimits;
-import io.tenure.net.HeldBytes;
 import io.tenure.net.Listener;
 import io.tenure.net.Network;
 import io.tenure.net.SparseLog;
@@ -30,7 +29,6 @@ public final class HttpPort {
     private final Network network;
     private final Observed observed;
     private final ClientServerLimits limits;
-    private final HeldBytes heldBytes;
     private final SparseLog sparseLog;
     private Listener listener;
 
@@ -44,7 +42,6 @@ public final class HttpPort {
         this.network = network;
         this.observed = observed;
         this.limits = limits;
-        heldBytes = new HeldBytes(limits.heldBytesMax());
         sparseLog = new SparseLog(LOGGER, network.clock());
     }
 
@@ -60,8 +57,8 @@ public final class HttpPort {
                 Listener.open(network, bind, "HTTP", limits.connectionsMax(), new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        HttpConnection connection =
-                                new HttpConnection(routes, heldBytes, sparseLog, limits.valueBytesMax());
+                        HttpConnection connection = new HttpConnection(
+                                routes, network.memory().open(channel, "HTTP"), sparseLog, limits.valueBytesMax());
                         channel.pipeline()
                                 .addLast(
                                         new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),

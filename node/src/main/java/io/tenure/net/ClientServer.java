@@ -7,7 +7,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
@@ -48,7 +47,6 @@ public final class ClientServer {
     private final ClientGateway gateway;
     private final ClientServerLimits limits;
     private final SparseLog sparseLog;
-    private final HeldBytes heldBytes;
     private final FrameEncoder encoder = new FrameEncoder();
     private Listener listener;
     private int connections;
@@ -60,7 +58,6 @@ public final class ClientServer {
         this.gateway = gateway;
         this.limits = limits;
         this.sparseLog = new SparseLog(LOGGER, network.clock());
-        this.heldBytes = new HeldBytes(limits.heldBytesMax());
     }
 
     /**
@@ -122,14 +119,13 @@ public final class ClientServer {
     }
 
     /** One connection of a client. */
-    private final class Inbound extends SimpleChannelInboundHandler<Object>
-            implements ClientConnection, HeldBytes.Holder {
+    private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
         private final FrameDecoder decoder;
         private ChannelHandlerContext context;
         private FrameGroup replies;
         private ClientGateway.Client client;
         private boolean pausedByGateway;
-        private long counted;
+        private ClientMemory.Account memory;
 
         Inbound(FrameDecoder decoder) {
             this.decoder = decoder;
@@ -138,19 +134,18 @@ public final class ClientServer {
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
             context = ctx;
+            memory = network.memory().open(ctx.channel(), "client");
             replies = new FrameGroup(ctx.channel());
         }
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             connections++;
-            heldBytes.add(this);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             connections--;
-            heldBytes.remove(this);
             if (client != null) {
                 gateway.disconnect(client);
             }
@@ -185,28 +180,8 @@ public final class ClientServer {
             count();
         }
 
-        /** What has grown here counts at once, what has shrunk when all are counted anew. */
         private void count() {
-            long before = counted;
-            counted = heldBytes();
-            if (counted > before) {
-                heldBytes.grow(counted - before);
-            }
-        }
-
-        @Override
-        public long heldBytes() {
-            ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
-            return decoder.waitingBytes() + (unread == null ? 0 : unread.totalPendingWriteBytes());
-        }
-
-        @Override
-        public void letGo() {
-            sparseLog.warn(
-                    "closed the connection of a client from {}: clients have sent so much in part, or left unread, that there is no"
-                            + " memory for more, and it most",
-                    remoteAddress());
-            closeChannel();
+            memory.hold(decoder.waitingBytes());
         }
 
         @Override

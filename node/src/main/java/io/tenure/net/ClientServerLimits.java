@@ -10,23 +10,11 @@ import io.tenure.protocol.Limits;
  * @param valueBytesMax longest value, in bytes of UTF-8; bounds the frames that are accepted
  * @param unreadBytesMax answers that a client leaves unread before its connection is closed
  * @param handshakeMillisMax time for a client to say who it is
- * @param heldBytesMax requests that have come in part, and answers left unread, of all clients together
  */
 public record ClientServerLimits(
-        int connectionsMax,
-        int keyBytesMax,
-        int valueBytesMax,
-        long unreadBytesMax,
-        long handshakeMillisMax,
-        long heldBytesMax) {
+        int connectionsMax, int keyBytesMax, int valueBytesMax, long unreadBytesMax, long handshakeMillisMax) {
     /** Connections that may be open beyond those for clients, to be told that they are too many. */
     public static final int REFUSALS_MAX = 8;
-
-    /** Each client has its own bounds only. */
-    public ClientServerLimits(
-            int connectionsMax, int keyBytesMax, int valueBytesMax, long unreadBytesMax, long handshakeMillisMax) {
-        this(connectionsMax, keyBytesMax, valueBytesMax, unreadBytesMax, handshakeMillisMax, Long.MAX_VALUE);
-    }
 
     /** What suits unless the settings say otherwise. */
     public static ClientServerLimits defaults(int valueBytesMax) {

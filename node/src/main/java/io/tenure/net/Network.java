@@ -14,12 +14,26 @@ import java.util.function.Consumer;
  * @param loop the one event loop for servers, links and gateway
  * @param transport of {@code loop}
  * @param resolver does what blocks, as to look up host names or to let go of large files: never the event loop
+ * @param turns shares {@code loop} between clients and everything else
+ * @param memory the budget for clients, which all event loops of a process share
  */
-public record Network(EventLoop loop, Transport transport, Clock clock, Executor resolver) {
-    /** Starts the event loop, on a thread of {@code threads}, with the best transport that works here. */
+public record Network(
+        EventLoop loop, Transport transport, Clock clock, Executor resolver, ClientTurns turns, ClientMemory memory) {
+    /** Creates a network whose connections have only their own memory limits. */
+    public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver) {
+        this(loop, transport, clock, resolver, new ClientTurns(loop, clock), new ClientMemory(Long.MAX_VALUE, clock));
+    }
+
+    /** Starts an event loop whose connections have only their own memory limits. */
     public static Network open(ThreadFactory threads, Clock clock, Executor resolver) {
+        return open(threads, clock, resolver, new ClientMemory(Long.MAX_VALUE, clock));
+    }
+
+    /** Starts the event loop, on a thread of {@code threads}, with the best transport that works here. */
+    public static Network open(ThreadFactory threads, Clock clock, Executor resolver, ClientMemory memory) {
         Transport transport = Transport.best();
-        return new Network(transport.newGroup(1, threads).next(), transport, clock, resolver);
+        EventLoop loop = transport.newGroup(1, threads).next();
+        return new Network(loop, transport, clock, resolver, new ClientTurns(loop, clock), memory);
     }
 
     /** A runner that gives a stage its turns on the event loop; {@code fatal} gets what a turn throws. */

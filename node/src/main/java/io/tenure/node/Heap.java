@@ -19,7 +19,11 @@ final class Heap {
     /** However much the others may take, as they seldom do. */
     private static final int DATA_SHARE_MIN = 4;
 
-    private static final int CLIENTS_SHARE = 4;
+    /** Of the direct memory. The rest is for peers, the queue of requests and the disk. */
+    private static final int CLIENTS_DIRECT_SHARE = 4;
+
+    /** Of the heap: half of the quarter that keys and values never get. */
+    private static final int CLIENTS_HEAP_SHARE = 8;
 
     private Heap() {}
 
@@ -40,13 +44,13 @@ final class Heap {
         return bytes() / SESSIONS_SHARE / Long.BYTES;
     }
 
-    /** Of the memory outside the heap, where requests and answers lie: the rest is for peers, the queue of requests and the disk. */
+    /** The budget for clients. It may be used on the heap or off it, so it has to fit both. */
     static long bytesHeldByClientsMax() {
         HotSpotDiagnosticMXBean machine = machine();
         long set = machine == null
                 ? 0
                 : Long.parseLong(machine.getVMOption("MaxDirectMemorySize").getValue());
-        return (set == 0 ? bytes() : set) / CLIENTS_SHARE;
+        return Math.min((set == 0 ? bytes() : set) / CLIENTS_DIRECT_SHARE, bytes() / CLIENTS_HEAP_SHARE);
     }
 
     /** What to do if keys and values don't fit. */

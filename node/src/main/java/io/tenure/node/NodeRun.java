@@ -333,8 +333,7 @@ final class NodeRun implements AutoCloseable {
                 Limits.KEY_BYTES_MAX,
                 limits.valueBytesMax(),
                 defaults.unreadBytesMax(),
-                defaults.handshakeMillisMax(),
-                Heap.bytesHeldByClientsMax() / settings.listeners());
+                defaults.handshakeMillisMax());
     }
 
     private static PeerLinkLimits linkLimits(SettingsLimits limits) {

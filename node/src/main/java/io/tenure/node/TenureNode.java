@@ -8,6 +8,7 @@ import io.tenure.handoff.Durations;
 import io.tenure.http.HttpPort;
 import io.tenure.http.Observed;
 import io.tenure.http.Serving;
+import io.tenure.net.ClientMemory;
 import io.tenure.net.Network;
 import io.tenure.node.settings.Settings;
 import io.tenure.node.settings.SettingsException;
@@ -40,6 +41,7 @@ public final class TenureNode implements NodeProcess {
 
     private final Settings settings;
     private final Clock clock = System::nanoTime;
+    private final ClientMemory clientMemory = new ClientMemory(Heap.bytesHeldByClientsMax(), clock);
     private final ExecutorService resolver;
     private final ExecutorService background = prestarted(1, "tenure-background");
 
@@ -79,7 +81,7 @@ public final class TenureNode implements NodeProcess {
     private TenureNode(Settings settings) {
         this.settings = settings;
         this.resolver = prestarted(Math.max(1, settings.peerIds().size()), "tenure-resolver");
-        this.network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver);
+        this.network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver, clientMemory);
     }
 
     /**
@@ -105,7 +107,7 @@ public final class TenureNode implements NodeProcess {
     /** Before the folder is read, which takes a while with much data: who probes meanwhile must not find the node dead. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
-            httpNetwork = Network.open(task -> new Thread(task, "tenure-http"), clock, resolver);
+            httpNetwork = Network.open(task -> new Thread(task, "tenure-http"), clock, resolver, clientMemory);
             http = new HttpPort(
                     httpNetwork,
                     new Runs(),

@@ -5,11 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.tenure.net.HeldBytes;
+import io.tenure.net.ClientMemory;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The socket of a {@link Conversation}: when it is read from, written to and closed. Many clients send a whole pipeline before they
  * read any answer, so this reads on for a good while though its answers are not taken.
  */
-final class RedisConnection extends ChannelInboundHandlerAdapter implements HeldBytes.Holder {
+final class RedisConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(RedisConnection.class);
 
     /** Of commands that wait for their turn: a batch; and, while the client reads nothing, a long pipeline. */
@@ -39,7 +38,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
     private Conversation.State state = Conversation.State.WANTS_BYTES;
     private boolean isTurnDue;
     private ScheduledFuture<?> stall;
-    private long counted;
+    private ClientMemory.Account memory;
 
     RedisConnection(Session session) {
         this.session = session;
@@ -54,6 +53,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
+        memory = port.node().network().memory().open(ctx.channel(), "Redis");
         if (!port.admit(this)) {
             new Reply.Failure("ERR max number of clients reached").write(out(), false);
             session.hasQuit = true;
@@ -105,7 +105,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
     }
 
     private void work() {
-        if (session.isClosed() || state == Conversation.State.ENDED) {
+        if (session.isClosed() || memory.isClosed() || state == Conversation.State.ENDED) {
             return;
         }
         try {
@@ -121,7 +121,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
             workSoon();
         }
         readOrNot();
-        count();
+        memory.hold(in.capacity() + conversation.heldBytes());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The turn tells its failures itself.
@@ -179,30 +179,6 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Held
 
     private void onStall() {
         port.sparseLog().warn("closed the connection of a Redis client from {}: it does not read", remoteAddress());
-        close();
-    }
-
-    private void count() {
-        long before = counted;
-        counted = heldBytes();
-        if (counted > before) {
-            port.heldBytes().grow(counted - before);
-        }
-    }
-
-    @Override
-    public long heldBytes() {
-        ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
-        return in.capacity() + conversation.heldBytes() + (unread == null ? 0 : unread.totalPendingWriteBytes());
-    }
-
-    @Override
-    public void letGo() {
-        port.sparseLog()
-                .warn(
-                        "closed the connection of a Redis client from {}: clients have sent so much ahead, or left unread, that there is"
-                                + " no memory for more, and it most",
-                        remoteAddress());
         close();
     }
 

@@ -7,7 +7,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.tenure.forward.Forwarder;
 import io.tenure.net.ClientServer;
 import io.tenure.net.ClientServerLimits;
-import io.tenure.net.HeldBytes;
 import io.tenure.net.Listener;
 import io.tenure.net.SparseLog;
 import io.tenure.protocol.HostPort;
@@ -34,7 +33,6 @@ public final class RedisPort {
     private final boolean isCluster;
     private final Topology topology;
     private final Commands commands = new Commands();
-    private final HeldBytes heldBytes;
     private final SparseLog sparseLog;
     private final long startNanos;
     private final Set<RedisConnection> connections = new LinkedHashSet<>();
@@ -55,7 +53,6 @@ public final class RedisPort {
         this.limits = limits;
         this.isCluster = isCluster;
         topology = new Topology(node, isCluster, advertised);
-        heldBytes = new HeldBytes(limits.clients().heldBytesMax());
         sparseLog = new SparseLog(LOGGER, node.network().clock());
         startNanos = node.network().clock().nanoTime();
     }
@@ -114,13 +111,11 @@ public final class RedisPort {
     /** False if there are too many. */
     boolean admit(RedisConnection connection) {
         connections.add(connection);
-        heldBytes.add(connection);
         return connections.size() <= limits.clients().connectionsMax();
     }
 
     void onClosed(RedisConnection connection) {
         connections.remove(connection);
-        heldBytes.remove(connection);
         noteDrained();
     }
 
@@ -164,10 +159,6 @@ public final class RedisPort {
 
     Commands commands() {
         return commands;
-    }
-
-    HeldBytes heldBytes() {
-        return heldBytes;
     }
 
     SparseLog sparseLog() {

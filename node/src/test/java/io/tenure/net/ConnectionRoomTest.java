@@ -25,7 +25,13 @@ final class ConnectionRoomTest {
 
     private final EventLoopGroup group = Transport.best().newGroup(1, new DefaultThreadFactory("clients", true));
     private final EventLoop loop = group.next();
-    private final Network network = new Network(loop, Transport.best(), System::nanoTime, Runnable::run);
+    private final Network network = new Network(
+            loop,
+            Transport.best(),
+            System::nanoTime,
+            Runnable::run,
+            new ClientTurns(loop, System::nanoTime),
+            new ClientMemory(4L * HALF_BYTES, System::nanoTime));
 
     @AfterEach
     void close() {
@@ -70,7 +76,7 @@ final class ConnectionRoomTest {
                 network,
                 SELF,
                 node.gateway,
-                new ClientServerLimits(100, 100, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, 5_000, 4L * HALF_BYTES));
+                new ClientServerLimits(100, 100, VALUE_BYTES_MAX, 8L * VALUE_BYTES_MAX, 5_000));
         server.open(PeerNode.ANY_PORT);
         runner.start(node.gateway);
         loop.submit(() -> {
