@@ -69,11 +69,14 @@ final class Batch {
         if (writes || !conditions.isEmpty()) {
             return forwarder.transact(transaction(), timeoutMillis);
         }
-        return forwarder
-                .read(steps.stream().map(KeyStep::getKey).toList(), timeoutMillis)
-                .thenCompose(result -> lacksTime(result)
-                        ? forwarder.transact(transaction(), timeoutMillis)
-                        : CompletableFuture.completedFuture(result));
+        CompletableFuture<Result> read =
+                forwarder.read(steps.stream().map(KeyStep::getKey).toList(), timeoutMillis);
+        return !needsTime
+                ? read
+                : session.continueInTurn(read)
+                        .thenCompose(result -> lacksTime(result)
+                                ? forwarder.transact(transaction(), timeoutMillis)
+                                : CompletableFuture.completedFuture(result));
     }
 
     private boolean isPlainSet() {
@@ -89,8 +92,7 @@ final class Batch {
     }
 
     private boolean lacksTime(Result result) {
-        return needsTime
-                && result instanceof Result.FoundMany found
+        return result instanceof Result.FoundMany found
                 && found.versions().stream().anyMatch(version -> version.getDeadlineMillis() != 0);
     }
 
@@ -151,7 +153,7 @@ final class Batch {
 
     private Reply insteadOfResults(Result result) {
         if (result instanceof Result.Failed failed) {
-            return (writes ? CommandException.of(failed) : CommandException.ofRead(failed)).reply();
+            return (writes ? CommandException.of(session, failed) : CommandException.ofRead(session, failed)).reply();
         }
         boolean isAborted =
                 result instanceof Result.Judged judged && !judged.reply().getHeld() && !conditions.isEmpty();

@@ -1,11 +1,15 @@
 package io.tenure.redis;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What cluster clients ask to find the leader. */
 final class ClusterCommands {
+    private static final Set<String> WITHOUT_ARGUMENTS = Set.of("slots", "shards", "nodes", "info", "myid");
+
     private ClusterCommands() {}
 
     static List<Command> all() {
@@ -18,13 +22,16 @@ final class ClusterCommands {
     }
 
     private static Reply readHere(Session session, boolean wanted) {
-        session.readsHere = wanted;
+        session.state.readsHere = wanted;
         return Reply.OK;
     }
 
     private static Reply cluster(Session session, Request request) {
         if (!session.port().isCluster()) {
             throw new CommandException("ERR This instance has cluster support disabled");
+        }
+        if (WITHOUT_ARGUMENTS.contains(request.word(1))) {
+            Command.requireCount(request, 2, 2);
         }
         Topology topology = session.port().topology();
         return switch (request.word(1)) {
@@ -35,6 +42,10 @@ final class ClusterCommands {
             case "myid" -> Reply.of(topology.ownName());
             case "keyslot" -> {
                 Command.requireCount(request, 3, 3);
+                String tooLong = Limits.tooLong("key", request.array(2).length, Limits.KEY_BYTES_MAX);
+                if (tooLong != null) {
+                    throw new CommandException("ERR " + tooLong);
+                }
                 yield Reply.of(Slots.of(request.array(2)));
             }
             default -> throw Command.unknownSubcommand(request);
@@ -84,13 +95,13 @@ final class ClusterCommands {
                     .append(" 0 0 " + topology.epoch() + " connected")
                     .append(member.isMaster() ? " 0-" + Slots.LAST + "\n" : "\n");
         }
-        return new Reply.Text(lines.toString());
+        return Reply.text(lines.toString());
     }
 
     private static Reply info(RedisPort port) {
-        boolean isLed = port.node().status().get().leader() >= 0;
+        boolean isLed = port.knowsLeader();
         int slots = Slots.LAST + 1;
-        return new Reply.Text(String.join(
+        return Reply.text(String.join(
                 "\r\n",
                 "cluster_state:" + (isLed ? "ok" : "fail"),
                 "cluster_slots_assigned:" + slots,

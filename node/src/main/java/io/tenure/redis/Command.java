@@ -1,5 +1,6 @@
 package io.tenure.redis;
 
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -9,6 +10,8 @@ import java.util.function.Function;
  * @param arity words with the name; if negative, at least so many
  */
 record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
+    private static final Set<String> ON_ALL_KEYS = Set.of("scan", "keys", "dbsize", "flushdb", "flushall");
+
     /** What it does to data, and what becomes of it between MULTI and EXEC. */
     enum Kind {
         READ,
@@ -46,7 +49,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         return new Command(name, arity, Kind.WRITE, keys, (session, request) -> plan.apply(request));
     }
 
-    /** Its short answer is made when it is read, which may be before earlier commands are done, or EXEC has aborted. */
+    /** Its short answer is made when it is read, which may be before earlier commands are done. */
     static Command local(String name, int arity, BiFunction<Session, Request, Reply> reply) {
         return new Command(
                 name, arity, Kind.LOCAL, Keys.NONE, (session, request) -> Plan.of(reply.apply(session, request)));
@@ -65,6 +68,15 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         if (request.count() < least || request.count() > most) {
             throw CommandException.wrongCount(request.word(0) + "|" + request.word(1));
         }
+    }
+
+    boolean touchesKeys() {
+        return keys.first != 0 || ON_ALL_KEYS.contains(name);
+    }
+
+    /** Whether it may change a {@link ClientState}. */
+    boolean mayChangeState() {
+        return kind == Kind.LOCAL || keys.equals(Keys.OF_SCRIPT);
     }
 
     boolean takes(Request request) {

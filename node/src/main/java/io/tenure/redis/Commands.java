@@ -1,6 +1,8 @@
 package io.tenure.redis;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,14 @@ final class Commands {
     private static final Set<String> WHILE_SUBSCRIBED =
             Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");
 
+    /** An MSET of as many keys as a transaction takes. Planning a longer command would hold up the event loop. */
+    private static final int WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
+
+    /** These are planned in parts, so they may be longer. */
+    private static final Set<String> DELETIONS = Set.of("del", "unlink");
+
+    private static final int PATTERN_BYTES_MAX = 1024;
+
     private final Map<String, Command> byName = new LinkedHashMap<>();
 
     Commands() {
@@ -23,6 +33,7 @@ final class Commands {
                         Multi.all(),
                         new Scripts().all(),
                         ConnectionCommands.all(),
+                        Subscriptions.all(),
                         ServerCommands.all(),
                         ClusterCommands.all(),
                         List.of(Command.alone(
@@ -48,6 +59,10 @@ final class Commands {
         CommandException refusal = refusal(session, request, command);
         if (refusal != null) {
             session.multi().onRefused(command);
+            if (request.word(0).equals("select") && !session.multi().isOpen()) {
+                session.state.hasSelectFailed |=
+                        request.count() != 2 || !request.word(1).equals("0");
+            }
             throw refusal;
         }
         session.onCommand(command);
@@ -56,7 +71,8 @@ final class Commands {
 
     private static CommandException refusal(Session session, Request request, Command command) {
         if (request.refusal() != null) {
-            return new CommandException("ERR " + request.refusal());
+            boolean isScript = command != null && command.keys().equals(Command.Keys.OF_SCRIPT);
+            return new CommandException((isScript ? Scripts.REFUSED : "ERR ") + request.refusal());
         }
         if (command == null) {
             return new CommandException("ERR unknown command '" + request.shown(0)
@@ -69,23 +85,68 @@ final class Commands {
             return new CommandException("ERR Can't execute '" + command.name()
                     + "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
+        // A queued SELECT may still succeed; EXEC checks each command again.
+        if (session.state.hasSelectFailed
+                && command.touchesKeys()
+                && !session.multi().hasQueuedSelect()) {
+            return CommandException.afterFailedSelect();
+        }
+        if (request.count() > WORDS_MAX && !DELETIONS.contains(command.name())) {
+            return tooLong(request, command);
+        }
+        return redirection(session, request, command);
+    }
+
+    private static CommandException tooLong(Request request, Command command) {
+        int arguments = request.count() - 1;
+        return new CommandException(
+                command.kind() == Command.Kind.READ
+                        ? "ERR a read of " + arguments + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed"
+                        : "ERR '" + command.name() + "' with " + arguments + " arguments; at most " + (WORDS_MAX - 1)
+                                + " are allowed");
+    }
+
+    private static CommandException redirection(Session session, Request request, Command command) {
         int firstKey = command.keys().first();
-        HostPort leader = firstKey == 0 || firstKey >= request.count()
-                ? null
-                : session.sendsAwayTo(command.kind() == Command.Kind.READ);
+        // Every node refuses a key that is too long, and computing its slot would take long.
+        HostPort leader =
+                firstKey == 0 || firstKey >= request.count() || request.array(firstKey).length > Limits.KEY_BYTES_MAX
+                        ? null
+                        : session.sendsAwayTo(command.kind() == Command.Kind.READ);
         if (leader == null) {
             return null;
         }
-        String word = session.takesRedirects ? "REDIRECT" : "MOVED " + Slots.of(request.array(firstKey));
+        String word = session.state.takesRedirects ? "REDIRECT" : "MOVED " + Slots.of(request.array(firstKey));
         return new CommandException(word + " " + leader.host() + ":" + leader.port());
+    }
+
+    private List<ByteString> names(Request request) {
+        List<ByteString> all =
+                byName.keySet().stream().map(ByteString::copyFromUtf8).toList();
+        if (request.count() == 2) {
+            return all;
+        }
+        if (request.count() != 5 || !request.word(2).equals("filterby")) {
+            throw CommandException.syntax();
+        }
+        return switch (request.word(3)) {
+            case "pattern" -> Glob.matchNames(request.from(4), PATTERN_BYTES_MAX, all);
+            case "module" -> List.of();
+            case "aclcat" -> throw new CommandException("ERR Tenure has no ACL categories; filter by PATTERN");
+            default -> throw CommandException.syntax();
+        };
     }
 
     private Reply describe(Request request) {
         Stream<Command> all = byName.values().stream();
         return switch (request.count() == 1 ? "info" : request.word(1)) {
-            case "count" -> Reply.of(byName.size());
+            case "count" -> {
+                Command.requireCount(request, 2, 2);
+                yield Reply.of(byName.size());
+            }
             case "list" ->
-                new Reply.Array(all.map(command -> Reply.of(command.name())).toList());
+                new Reply.Array(
+                        names(request).stream().<Reply>map(Reply.Bulk::new).toList());
             case "docs" -> Reply.map();
             case "info" -> {
                 Stream<Command> asked = request.count() <= 2

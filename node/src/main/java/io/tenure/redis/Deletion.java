@@ -1,5 +1,6 @@
 package io.tenure.redis;
 
+import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepReply;
@@ -7,45 +8,46 @@ import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Deletes more keys than a transaction holds, in one after the other. Once one is done, no failure says "not done" any more. */
 final class Deletion {
     private final Session session;
+    private final Function<ByteString, KeyStep> step;
     private long deleted;
     private boolean hasBegun;
     private boolean isCountLost;
 
-    Deletion(Session session) {
+    /** Takes the function that makes the step for a key. */
+    Deletion(Session session, Function<ByteString, KeyStep> step) {
         this.session = session;
+        this.step = step;
     }
 
-    CompletableFuture<Void> delete(List<KeyStep> steps) {
-        if (steps.isEmpty()) {
+    CompletableFuture<Void> delete(List<ByteString> keys) {
+        if (keys.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        int count = fitting(steps);
-        TransactionRequest part = TransactionRequest.newBuilder()
-                .addAllSteps(steps.subList(0, count))
-                .build();
-        return session.port()
-                .forwarder()
-                .transact(part, session.port().timeoutMillis())
-                .thenCompose(result -> {
-                    session.onWrite(result);
-                    note(expect(Result.Judged.class, result).reply());
-                    return delete(steps.subList(count, steps.size()));
-                });
+        TransactionRequest part = firstPart(keys);
+        return session.transact(part).thenCompose(result -> {
+            session.onWrite(result);
+            note(expect(Result.Judged.class, result).reply());
+            return delete(keys.subList(part.getStepsCount(), keys.size()));
+        });
     }
 
-    private int fitting(List<KeyStep> steps) {
+    private TransactionRequest firstPart(List<ByteString> keys) {
+        TransactionRequest.Builder part = TransactionRequest.newBuilder();
         Size size = Size.NONE;
-        for (int count = 0; count < steps.size(); count++) {
-            size = size.plus(Size.of(Plan.of(steps.subList(count, count + 1), null)));
-            if (count > 0 && !size.fits(session.port().valueBytesMax())) {
-                return count;
+        for (ByteString key : keys) {
+            KeyStep next = step.apply(key);
+            size = size.plus(Size.of(Plan.of(List.of(next), null)));
+            if (part.getStepsCount() > 0 && !size.fits(session.port().valueBytesMax())) {
+                break;
             }
+            part.addSteps(next);
         }
-        return steps.size();
+        return part.build();
     }
 
     private void note(TransactionReply reply) {
@@ -59,7 +61,7 @@ final class Deletion {
         if (result instanceof Result.Failed failed) {
             throw hasBegun
                     ? new CommandException("UNKNOWN some of the keys are deleted; of the rest: " + failed.reason())
-                    : CommandException.of(failed);
+                    : CommandException.of(session, failed);
         }
         return kind.cast(result);
     }

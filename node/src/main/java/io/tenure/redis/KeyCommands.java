@@ -1,6 +1,7 @@
 package io.tenure.redis;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.redis.Command.Keys;
@@ -51,7 +52,11 @@ final class KeyCommands {
 
     /** Caches clear themselves by one DEL of all their keys: what no transaction holds goes in several. */
     private static Task delete(Session session, Request request) {
-        List<KeyStep> steps = Steps.each(StepKind.DELETE, request.from(1), false);
+        List<ByteString> keys = request.from(1);
+        if (keys.size() > Limits.KEYS_A_REQUEST_MAX) {
+            return deleteInParts(session, keys);
+        }
+        List<KeyStep> steps = Steps.each(StepKind.DELETE, keys, false);
         if (steps.size() == 1) {
             return Plan.of(steps, results -> Reply.of(results.changed(0)));
         }
@@ -60,12 +65,14 @@ final class KeyCommands {
                 results -> Reply.of(IntStream.range(0, steps.size())
                         .filter(place -> results.step(place).getChanged())
                         .count()));
-        if (Size.of(whole).fits(session.port().valueBytesMax())) {
-            return whole;
-        }
-        return (Task.Job) () -> {
-            Deletion deletion = new Deletion(session);
-            return deletion.delete(steps).thenApply(done -> deletion.count());
+        return Size.of(whole).fits(session.port().valueBytesMax()) ? whole : deleteInParts(session, keys);
+    }
+
+    private static Task.Job deleteInParts(Session session, List<ByteString> keys) {
+        return () -> {
+            Deletion deletion =
+                    new Deletion(session, key -> Steps.of(StepKind.DELETE, key).build());
+            return deletion.delete(keys).thenApply(done -> deletion.count());
         };
     }
 
@@ -125,7 +132,7 @@ final class KeyCommands {
     }
 
     private static Plan timeLeft(Request request, Expiration expiration) {
-        return new Plan(List.of(), Steps.each(StepKind.GET, request.from(1), false), true, results -> {
+        return Plan.needingTime(Steps.each(StepKind.GET, request.from(1), false), results -> {
             long deadline = results.step(0).getDeadlineMillis();
             if (deadline == 0) {
                 return Reply.of(results.present(0) ? -1 : -2);

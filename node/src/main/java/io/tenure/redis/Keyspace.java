@@ -7,7 +7,6 @@ import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
-import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.ScanRequest;
@@ -16,7 +15,6 @@ import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Commands about all keys, which go through them in order, page by page. What a pattern begins with narrows the search. */
@@ -30,7 +28,7 @@ final class Keyspace {
     List<Command> all() {
         return List.of(
                 Command.alone("scan", -2, this::scan),
-                Command.alone("keys", 2, (session, request) -> keys(session, new Glob(request.bytes(1)))),
+                Command.alone("keys", 2, (session, request) -> keys(session, request.bytes(1))),
                 Command.alone("dbsize", 1, (session, request) -> size(session)),
                 Command.alone("flushdb", -1, Keyspace::flush),
                 Command.alone("flushall", -1, Keyspace::flush));
@@ -42,6 +40,12 @@ final class Keyspace {
      * @param rest of the span; null if there is none
      */
     private record Page(List<ByteString> keys, long count, KeySpan rest) {
+        long heldBytes() {
+            return keys.stream()
+                    .mapToLong(key -> key.size() + Reply.OVERHEAD_BYTES)
+                    .sum();
+        }
+
         static Page of(KeySpan span, Result.Spanned answer) {
             ScanReply scan = answer.reply().getScan();
             List<ByteString> keys =
@@ -63,16 +67,31 @@ final class Keyspace {
                 .setLimit(limit)
                 .setKeysOnly(true)
                 .setMode(ReadMode.FOLLOWER);
-        return session.port()
+        return session.continueInTurn(session.port()
                 .forwarder()
                 .readSpan(
                         ClientRequest.newBuilder().setScan(scan).build(),
-                        session.port().timeoutMillis());
+                        session.port().timeoutMillis()));
     }
 
     private static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
         return ask(session, span, limit)
-                .thenApply(result -> Page.of(span, CommandException.expect(Result.Spanned.class, result)));
+                .thenApply(result -> Page.of(span, CommandException.expect(session, Result.Spanned.class, result)));
+    }
+
+    /** Returns copies of the keys that match, and counts them as memory of the job. */
+    private static CompletableFuture<List<Reply>> match(Session session, Glob glob, Page page) {
+        long pageBytes = page.heldBytes();
+        session.holdForJob(pageBytes);
+        glob.begin(page.keys());
+        return session.repeatInTurns(glob::matchMore).thenApply(done -> {
+            // A key is a view of an array that also holds its value.
+            List<Reply> found = glob.takeMatches().stream()
+                    .<Reply>map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
+                    .toList();
+            session.holdForJob(found.stream().mapToLong(Reply::heldBytes).sum() - pageBytes);
+            return found;
+        });
     }
 
     private static Task.Job size(Session session) {
@@ -100,9 +119,16 @@ final class Keyspace {
         if (!ofStrings || span == null) {
             return Plan.of(scanned(0, List.of()));
         }
-        return (Task.Job) () -> page(session, span, limit)
-                .thenApply(page -> scanned(
-                        page.rest() == null ? 0 : cursors.add(page.rest().getStart()), glob.filter(page.keys())));
+        return (Task.Job) () -> {
+            session.holdForJob(glob.heldBytes());
+            return page(session, span, limit)
+                    .thenCompose(page -> match(session, glob, page)
+                            .thenApply(found -> scanned(
+                                    page.rest() == null
+                                            ? 0
+                                            : cursors.add(page.rest().getStart()),
+                                    found)));
+        };
     }
 
     /** What the cursor leaves of the span; null if nothing. The pattern may be another than before. */
@@ -122,65 +148,66 @@ final class Keyspace {
                 : span;
     }
 
-    private static Reply scanned(long cursor, List<ByteString> keys) {
-        return Reply.array(Reply.of(Long.toString(cursor)), listed(keys));
+    private static Reply scanned(long cursor, List<Reply> keys) {
+        return Reply.array(Reply.of(Long.toString(cursor)), new Reply.Array(keys));
     }
 
-    private static Reply listed(List<ByteString> keys) {
-        return new Reply.Array(keys.stream().<Reply>map(Reply.Bulk::new).toList());
-    }
-
-    private static Task.Job keys(Session session, Glob glob) {
-        return () -> gather(session, glob, Spans.ofPrefix(glob.prefix()), new ArrayList<>(), 0);
+    private static Task.Job keys(Session session, ByteString pattern) {
+        return () -> {
+            Glob glob = new Glob(pattern);
+            session.holdForJob(glob.heldBytes());
+            return gather(session, glob, Spans.ofPrefix(glob.prefix()), new ArrayList<>(), 0);
+        };
     }
 
     private static CompletableFuture<Reply> gather(
-            Session session, Glob glob, KeySpan span, List<ByteString> found, long bytesBefore) {
+            Session session, Glob glob, KeySpan span, List<Reply> found, long bytesBefore) {
         return page(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(page -> {
-            long bytes = bytesBefore;
-            for (ByteString key : glob.filter(page.keys())) {
-                found.add(ByteString.copyFrom(key.asReadOnlyByteBuffer()));
-                bytes += key.size();
-            }
-            if (found.size() > KEYS_MAX || bytes > Limits.ANSWER_BYTES_MAX) {
-                throw new CommandException("ERR more than " + KEYS_MAX + " keys match, or more than "
-                        + Limits.ANSWER_BYTES_MAX + " bytes of them; use SCAN");
-            }
-            return page.rest() == null || session.isClosed()
-                    ? CompletableFuture.completedFuture(listed(found))
-                    : gather(session, glob, page.rest(), found, bytes);
+            KeySpan rest = page.rest();
+            return match(session, glob, page).thenCompose(more -> {
+                found.addAll(more);
+                long bytes = bytesBefore
+                        + more.stream()
+                                .mapToLong(key -> key.ownBytes() - Reply.OVERHEAD_BYTES)
+                                .sum();
+                if (found.size() > KEYS_MAX || bytes > Limits.ANSWER_BYTES_MAX) {
+                    throw new CommandException("ERR more than " + KEYS_MAX + " keys match, or more than "
+                            + Limits.ANSWER_BYTES_MAX + " bytes of them; use SCAN");
+                }
+                return rest == null
+                        ? CompletableFuture.completedFuture(new Reply.Array(found))
+                        : gather(session, glob, rest, found, bytes);
+            });
         });
     }
 
     /** What is written meanwhile stays. The first transaction tells where "meanwhile" begins, and sees to it that keys have revisions. */
     private static Task.Job flush(Session session, Request request) {
-        if (request.count() > 2
-                || (request.count() == 2 && !Set.of("sync", "async").contains(request.word(1)))) {
+        if (!request.endsWithFlushMode(1)) {
             throw CommandException.syntax();
         }
-        return () -> session.port()
-                .forwarder()
-                .transact(
-                        TransactionRequest.getDefaultInstance(), session.port().timeoutMillis())
-                .thenCompose(start -> flush(
-                        session,
-                        new Deletion(session),
-                        KeySpan.getDefaultInstance(),
-                        CommandException.expect(Result.Judged.class, start).index()));
+        return () -> session.transact(TransactionRequest.getDefaultInstance()).thenCompose(start -> {
+            long startIndex =
+                    CommandException.expect(session, Result.Judged.class, start).index();
+            Deletion deletion = new Deletion(
+                    session,
+                    key -> Steps.of(StepKind.DELETE, key)
+                            .addConditions(Steps.when(key).setRevisionAtMost(startIndex))
+                            .build());
+            return flush(session, deletion, KeySpan.getDefaultInstance());
+        });
     }
 
-    private static CompletableFuture<Reply> flush(Session session, Deletion deletion, KeySpan span, long startIndex) {
+    private static CompletableFuture<Reply> flush(Session session, Deletion deletion, KeySpan span) {
         return ask(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(result -> {
             Page page = Page.of(span, deletion.expect(Result.Spanned.class, result));
-            List<KeyStep> steps = page.keys().stream()
-                    .map(key -> Steps.of(StepKind.DELETE, key)
-                            .addConditions(Steps.when(key).setRevisionAtMost(startIndex))
-                            .build())
-                    .toList();
-            return deletion.delete(steps)
-                    .thenCompose(done -> page.rest() == null
-                            ? CompletableFuture.completedFuture(Reply.OK)
-                            : flush(session, deletion, page.rest(), startIndex));
+            long pageBytes = page.heldBytes();
+            KeySpan rest = page.rest();
+            session.holdForJob(pageBytes);
+            return deletion.delete(page.keys()).thenCompose(done -> {
+                session.holdForJob(-pageBytes);
+                return rest == null ? CompletableFuture.completedFuture(Reply.OK) : flush(session, deletion, rest);
+            });
         });
     }
 }

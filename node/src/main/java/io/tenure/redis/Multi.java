@@ -1,19 +1,23 @@
 package io.tenure.redis;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
-import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.redis.Command.Keys;
 import io.tenure.redis.Command.Kind;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A connection's transaction: the keys that it watches, and the commands between MULTI and EXEC. */
 final class Multi {
@@ -23,11 +27,18 @@ final class Multi {
     /** Revision and deadline: as in Redis, an EXPIRE of somebody else counts as a change. */
     private static final int CONDITIONS_A_KEY = 2;
 
-    private record Queued(Command command, Request request) {}
+    private static final int WATCHED_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / CONDITIONS_A_KEY;
+
+    /** The memory of a watched key's map entry, revision and conditions. */
+    private static final int WATCH_OVERHEAD_BYTES = 320;
 
     private final Session session;
-    private final Map<ByteString, StepReply> watched = new LinkedHashMap<>();
-    private final List<Queued> queued = new ArrayList<>();
+
+    /** A tree, because a client can choose keys whose hash codes collide. */
+    private final Map<byte[], StepReply> watched = new TreeMap<>(Arrays::compare);
+
+    private List<Exec.Queued> queued = new ArrayList<>();
+    private boolean hasQueuedSelect;
     private long queuedBytes;
     private long watchedBytes;
     private boolean isOpen;
@@ -78,6 +89,14 @@ final class Multi {
         return !watched.isEmpty();
     }
 
+    int queuedCommands() {
+        return queued.size();
+    }
+
+    boolean hasQueuedSelect() {
+        return hasQueuedSelect;
+    }
+
     long heldBytes() {
         return queuedBytes + watchedBytes;
     }
@@ -105,7 +124,8 @@ final class Multi {
             throw refuse("ERR a transaction of more than " + COMMANDS_MAX + " commands or "
                     + session.port().commandBytesMax() + " bytes; split it");
         }
-        queued.add(new Queued(command, request));
+        queued.add(new Exec.Queued(command, request));
+        hasQueuedSelect |= command.name().equals("select");
         queuedBytes += request.heldBytes();
         return Plan.of(QUEUED);
     }
@@ -123,26 +143,24 @@ final class Multi {
         return Plan.of(Reply.OK);
     }
 
-    private Plan execute() {
+    private Task execute() {
         if (!isOpen) {
             throw new CommandException("ERR EXEC without MULTI");
         }
-        List<Queued> commands = List.copyOf(queued);
-        List<KeyCondition> conditions = conditions();
+        Exec exec = new Exec(session, queued, conditions(), heldBytes());
         boolean isDiscarded = hasRefused;
         boolean isAborted = isUnguarded;
         reset();
         if (isDiscarded) {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
-        return isAborted
-                ? Plan.of(Reply.NULL_ARRAY)
-                : joined(conditions, commands.stream().map(this::plan).toList());
+        return isAborted ? Plan.of(Reply.NULL_ARRAY) : exec;
     }
 
     private List<KeyCondition> conditions() {
         List<KeyCondition> conditions = new ArrayList<>();
-        watched.forEach((key, seen) -> {
+        watched.forEach((bytes, seen) -> {
+            ByteString key = UnsafeByteOperations.unsafeWrap(bytes);
             conditions.add(Steps.when(key).setRevision(seen.getRevision()).build());
             conditions.add(
                     Steps.when(key).setDeadlineMillis(seen.getDeadlineMillis()).build());
@@ -150,68 +168,36 @@ final class Multi {
         return conditions;
     }
 
-    /** As in Redis, a command whose arguments are wrong fails alone. */
-    private Plan plan(Queued each) {
-        Task task;
-        try {
-            task = each.command.handler().plan(session, each.request);
-        } catch (CommandException e) {
-            return Plan.of(e.reply());
-        }
-        if (task instanceof Plan plan) {
-            return plan;
-        }
-        throw new CommandException("EXECABORT Transaction discarded because of: its " + each.command.name()
-                + " is too large for a transaction");
-    }
-
-    private static Plan joined(List<KeyCondition> conditions, List<Plan> plans) {
-        List<KeyStep> steps =
-                plans.stream().flatMap(plan -> plan.steps().stream()).toList();
-        return new Plan(conditions, steps, plans.stream().anyMatch(Plan::needsTime), results -> {
-            List<Reply> replies = new ArrayList<>(plans.size());
-            int from = 0;
-            for (Plan plan : plans) {
-                int count = plan.steps().size();
-                replies.add(plan.reply(results.part(from, count, count == steps.size())));
-                from += count;
-            }
-            return new Reply.Array(replies);
-        });
-    }
-
     /** By a transaction, as keys have revisions only from the cluster's first one on. */
     private Task.Job watch(Request request) {
         if (isOpen) {
             throw new CommandException("ERR WATCH inside MULTI is not allowed");
         }
-        List<ByteString> keys = request.from(1).stream()
-                .distinct()
-                .filter(key -> !watched.containsKey(key))
-                .toList();
-        int keysMax = Limits.KEYS_A_REQUEST_MAX / CONDITIONS_A_KEY;
-        if (watched.size() + keys.size() > keysMax) {
-            isUnguarded = true;
-            throw new CommandException("ERR at most " + keysMax + " keys can be watched");
+        Set<byte[]> keys = new TreeSet<>(Arrays::compare);
+        TransactionRequest.Builder look = TransactionRequest.newBuilder();
+        for (int place = 1; place < request.count(); place++) {
+            if (!watched.containsKey(request.array(place))) {
+                keys.add(request.array(place));
+            }
+            if (watched.size() + keys.size() > WATCHED_KEYS_MAX) {
+                isUnguarded = true;
+                throw new CommandException("ERR at most " + WATCHED_KEYS_MAX + " keys can be watched");
+            }
         }
-        TransactionRequest look = TransactionRequest.newBuilder()
-                .addAllSteps(Steps.each(StepKind.GET, keys, false))
-                .build();
-        return () -> session.port()
-                .forwarder()
-                .transact(look, session.port().timeoutMillis())
-                .thenApply(result -> {
-                    if (result instanceof Result.Failed failed) {
-                        isUnguarded = true;
-                        throw CommandException.ofRead(failed);
-                    }
-                    for (int i = 0; i < keys.size(); i++) {
-                        watched.put(
-                                keys.get(i), ((Result.Judged) result).reply().getSteps(i));
-                        watchedBytes += keys.get(i).size();
-                    }
-                    return Reply.OK;
-                });
+        keys.forEach(key -> look.addSteps(Steps.of(StepKind.GET, UnsafeByteOperations.unsafeWrap(key))));
+        return () -> session.transact(look.build()).thenApply(result -> {
+            if (result instanceof Result.Failed failed) {
+                isUnguarded = true;
+                throw CommandException.ofRead(session, failed);
+            }
+            Iterator<StepReply> seen =
+                    ((Result.Judged) result).reply().getStepsList().iterator();
+            for (byte[] key : keys) {
+                watched.put(key, seen.next());
+                watchedBytes += key.length + WATCH_OVERHEAD_BYTES;
+            }
+            return Reply.OK;
+        });
     }
 
     private Reply unwatch() {
@@ -223,7 +209,8 @@ final class Multi {
 
     void reset() {
         unwatch();
-        queued.clear();
+        queued = new ArrayList<>();
+        hasQueuedSelect = false;
         queuedBytes = 0;
         isOpen = false;
         hasRefused = false;

@@ -11,12 +11,19 @@ import java.util.function.Function;
  * @param conditions of the whole transaction, which is then its own; if one does not hold, the answer is a null array
  * @param needsTime whether the answer tells what is left of a deadline, which only the leader knows
  * @param wording makes the answer; may throw a {@link CommandException}
+ * @param endsBatch whether later commands can be planned only after this one has its reply
  */
-record Plan(List<KeyCondition> conditions, List<KeyStep> steps, boolean needsTime, Function<Results, Reply> wording)
+record Plan(
+        List<KeyCondition> conditions,
+        List<KeyStep> steps,
+        boolean needsTime,
+        Function<Results, Reply> wording,
+        long heldBytes,
+        boolean endsBatch)
         implements Task {
     /** Needs no data. */
     static Plan of(Reply reply) {
-        return of(List.of(), results -> reply);
+        return new Plan(List.of(), List.of(), false, results -> reply, reply.heldBytes(), false);
     }
 
     static Plan of(KeyStep.Builder step, Function<Results, Reply> wording) {
@@ -24,7 +31,11 @@ record Plan(List<KeyCondition> conditions, List<KeyStep> steps, boolean needsTim
     }
 
     static Plan of(List<KeyStep> steps, Function<Results, Reply> wording) {
-        return new Plan(List.of(), steps, false, wording);
+        return new Plan(List.of(), steps, false, wording, 0, false);
+    }
+
+    static Plan needingTime(List<KeyStep> steps, Function<Results, Reply> wording) {
+        return new Plan(List.of(), steps, true, wording, 0, false);
     }
 
     boolean needsData() {

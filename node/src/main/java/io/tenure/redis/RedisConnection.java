@@ -6,44 +6,51 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.net.ClientMemory;
+import io.tenure.net.ClientTurns;
+import io.tenure.redis.CommandPipeline.State;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The socket of a {@link Conversation}: when it is read from, written to and closed. Many clients send a whole pipeline before they
- * read any answer, so this reads on for a good while though its answers are not taken.
+ * The socket of a {@link CommandPipeline}: when it is read from, written to and closed. Socket events only ask for a turn, and the
+ * work is done in that turn. Many clients send a whole pipeline before they read any reply, so reading continues for a good while
+ * although the replies are not taken.
  */
-final class RedisConnection extends ChannelInboundHandlerAdapter {
+final class RedisConnection extends ChannelInboundHandlerAdapter implements Session.Memory {
     private static final Logger LOGGER = LoggerFactory.getLogger(RedisConnection.class);
 
-    /** Of commands that wait for their turn: a batch; and, while the client reads nothing, a long pipeline. */
-    private static final int AHEAD_BYTES_MAX = 1 << 20;
+    /** How much is read from a client that does not read its replies: a long pipeline. */
+    private static final int BLOCKED_INPUT_BYTES_MAX = 16 << 20;
 
-    private static final int UNHEARD_BYTES_MAX = 16 << 20;
+    /** Reading pauses until the next turn after this much. Short commands do not pay for the system calls of a pause. */
+    private static final int BYTES_BETWEEN_TURNS = 4 << 10;
 
-    /** For which neither side may take what the other sends. */
+    /** How long neither side may take what the other sends. */
     private static final int STALL_SECONDS_MAX = 10;
 
     private final Session session;
     private final RedisPort port;
-    private final Conversation conversation;
+    private final ClientTurns turns;
+    private final Runnable turn = this::takeTurn;
     private ChannelHandlerContext context;
-    private ByteBuf in = Unpooled.EMPTY_BUFFER;
-    private ByteBuf out;
-    private Conversation.State state = Conversation.State.WANTS_BYTES;
-    private boolean isTurnDue;
-    private ScheduledFuture<?> stall;
+    private SocketInput input;
+    private SocketOutput output;
+    private CommandPipeline pipeline;
     private ClientMemory.Account memory;
+    private State state = State.WANTS_BYTES;
+    private boolean isTurnDue;
+    private boolean isInTurn;
+    private boolean isClosing;
+    private ScheduledFuture<?> stall;
 
     RedisConnection(Session session) {
         this.session = session;
         this.port = session.port();
-        conversation = new Conversation(session, this::out, this::onAnswered);
+        this.turns = port.node().network().turns();
     }
 
     Session session() {
@@ -53,128 +60,155 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
+        input = new SocketInput(ctx.alloc());
+        output = new SocketOutput(ctx, port.unreadBytesMax());
+        pipeline = new CommandPipeline(session, output, this::askForTurn);
         memory = port.node().network().memory().open(ctx.channel(), "Redis");
+        session.countMemoryIn(this);
+        // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
+        ctx.channel().closeFuture().addListener(closed -> onClosed());
         if (!port.admit(this)) {
-            new Reply.Failure("ERR max number of clients reached").write(out(), false);
+            new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
             session.hasQuit = true;
         }
-        work();
+        askForTurn();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-        in = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), in, (ByteBuf) bytes);
+        if (session.isClosed() || state == State.ENDED) {
+            ((ByteBuf) bytes).release();
+        } else {
+            input.add((ByteBuf) bytes);
+        }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        work();
+        session.onInput();
+        askForTurn();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             session.hasInputEnded = true;
-            work();
+            HalfClosure.keepWritable(ctx.channel());
+            askForTurn();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            workSoon();
+            askForTurn();
         }
     }
 
     /** The port drains. */
     void finish() {
-        work();
+        askForTurn();
     }
 
-    private void onAnswered(Throwable defect) {
-        if (defect == null) {
-            work();
-        } else {
-            exceptionCaught(context, defect);
+    private void askForTurn() {
+        // A turn sees at its end what has happened during it.
+        if (isInTurn || session.isClosed()) {
+            return;
+        }
+        if (!isTurnDue) {
+            isTurnDue = true;
+            turns.run(turn);
+        }
+        if (isTurnDue && !session.isClosed()) {
+            if (input.unjoinedBytes() >= BYTES_BETWEEN_TURNS) {
+                context.channel().config().setAutoRead(false);
+            }
+            recount();
         }
     }
 
-    private ByteBuf out() {
-        out = out == null ? context.alloc().ioBuffer() : out;
-        return out;
+    private void takeTurn() {
+        isTurnDue = false;
+        if (session.isClosed()) {
+            return;
+        }
+        isInTurn = true;
+        try {
+            work();
+        } catch (RuntimeException e) {
+            exceptionCaught(context, e);
+        } finally {
+            isInTurn = false;
+        }
+        if (session.isClosed()) {
+            discard();
+        } else if (hasMoreWork()) {
+            isTurnDue = true;
+            turns.runLater(turn);
+        }
     }
 
     private void work() {
-        if (session.isClosed() || memory.isClosed() || state == Conversation.State.ENDED) {
-            return;
+        if (state != State.ENDED) {
+            state = pipeline.work(input.join(state == State.WANTS_BYTES));
+            input.dropParsed();
         }
-        try {
-            state = context.channel().isWritable() ? conversation.work(in) : Conversation.State.YIELDS;
-        } catch (RuntimeException e) {
-            exceptionCaught(context, e);
-            return;
+        if (state == State.WANTS_BYTES && session.hasInputEnded && input.unjoinedBytes() == 0) {
+            state = State.ENDED;
         }
-        state = state == Conversation.State.WANTS_BYTES && session.hasInputEnded ? Conversation.State.ENDED : state;
-        dropRead();
-        flush();
-        if (state == Conversation.State.YIELDS && context.channel().isWritable()) {
-            workSoon();
+        output.send(turns);
+        if (state == State.ENDED && output.isEmpty() && !isClosing) {
+            isClosing = true;
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
-        readOrNot();
-        memory.hold(in.capacity() + conversation.heldBytes());
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // The turn tells its failures itself.
-    private void workSoon() {
-        if (!isTurnDue) {
-            isTurnDue = true;
-            // Unlike a task, a timer runs only after the sockets were looked at.
-            context.executor()
-                    .schedule(
-                            () -> {
-                                isTurnDue = false;
-                                work();
-                            },
-                            0,
-                            TimeUnit.NANOSECONDS);
+        if (!session.isClosed()) {
+            readOrNot();
+            recount();
         }
     }
 
-    private void dropRead() {
-        if (in.isReadable()) {
-            in.discardSomeReadBytes();
-        } else {
-            in.release();
-            in = Unpooled.EMPTY_BUFFER;
-        }
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // A failed write is told to exceptionCaught.
-    private void flush() {
-        ByteBuf answers = out;
-        out = null;
-        if (state == Conversation.State.ENDED) {
-            context.writeAndFlush(answers == null ? Unpooled.EMPTY_BUFFER : answers)
-                    .addListener(ChannelFutureListener.CLOSE);
-        } else if (answers != null) {
-            context.writeAndFlush(answers, context.voidPromise());
-        }
+    private boolean hasMoreWork() {
+        return state == State.YIELDS
+                || (state == State.WANTS_BYTES && input.unjoinedBytes() > 0)
+                || (state == State.BLOCKED && !output.isFull())
+                || (!output.isEmpty() && context.channel().isWritable());
     }
 
     private void readOrNot() {
-        boolean isHeard = context.channel().isWritable();
-        boolean reads = state == Conversation.State.WANTS_BYTES
-                || (state != Conversation.State.ENDED
-                        && in.readableBytes() < (isHeard ? AHEAD_BYTES_MAX : UNHEARD_BYTES_MAX));
-        if (context.channel().config().isAutoRead() != reads) {
+        boolean isBlocked = state == State.BLOCKED;
+        boolean reads = state == State.WANTS_BYTES
+                || (state != State.ENDED
+                        && input.readableBytes() < (isBlocked ? BLOCKED_INPUT_BYTES_MAX : SocketInput.JOINED_BYTES));
+        if (!session.hasInputEnded && context.channel().config().isAutoRead() != reads) {
             context.channel().config().setAutoRead(reads);
         }
-        if (!reads && !isHeard && stall == null) {
+        boolean isStalled = !reads && isBlocked && output.isFull();
+        if (isStalled && stall == null) {
             stall = context.executor().schedule(this::onStall, STALL_SECONDS_MAX, TimeUnit.SECONDS);
-        } else if ((reads || isHeard) && stall != null) {
+        } else if (!isStalled && stall != null) {
             stall.cancel(false);
             stall = null;
         }
+    }
+
+    @Override
+    public void recount() {
+        memory.hold(totalBytes());
+    }
+
+    @Override
+    public long inputBytes() {
+        return input.readableBytes();
+    }
+
+    @Override
+    public long outputBytes() {
+        return output.heldBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return input.heldBytes() + output.heldBytes() + pipeline.heldBytes() + session.heldBytes();
     }
 
     private void onStall() {
@@ -201,18 +235,25 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
         context.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
+    private void onClosed() {
         session.onClosed();
-        port.onClosed(this);
-        in.release();
-        in = Unpooled.EMPTY_BUFFER;
-        if (out != null) {
-            out.release();
-            out = null;
+        if (!isInTurn) {
+            discard();
         }
+    }
+
+    private void discard() {
+        input.discard();
+        output.discard();
+        pipeline.discard();
+        session.reset();
         if (stall != null) {
             stall.cancel(false);
         }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        port.onClosed(this);
     }
 }

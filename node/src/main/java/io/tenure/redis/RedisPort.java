@@ -2,7 +2,6 @@ package io.tenure.redis;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.tenure.forward.Forwarder;
 import io.tenure.net.ClientServer;
@@ -33,6 +32,7 @@ public final class RedisPort {
     private final boolean isCluster;
     private final Topology topology;
     private final Commands commands = new Commands();
+    private final LoadedScripts scripts = new LoadedScripts();
     private final SparseLog sparseLog;
     private final long startNanos;
     private final Set<RedisConnection> connections = new LinkedHashSet<>();
@@ -79,10 +79,9 @@ public final class RedisPort {
     }
 
     void accept(Channel channel, String remoteAddress) {
-        int unreadBytesMax = Math.toIntExact(limits.clients().unreadBytesMax());
         channel.config()
                 .setRecvByteBufAllocator(ClientServer.readSizes())
-                .setWriteBufferWaterMark(new WriteBufferWaterMark(unreadBytesMax / 2, unreadBytesMax));
+                .setWriteBufferWaterMark(SocketOutput.WATER_MARK);
         Session session = new Session(this, ++lastId, remoteAddress);
         channel.pipeline().addLast(node.gateway().meter().traffic(), new RedisConnection(session));
     }
@@ -159,6 +158,18 @@ public final class RedisPort {
 
     Commands commands() {
         return commands;
+    }
+
+    LoadedScripts scripts() {
+        return scripts;
+    }
+
+    boolean knowsLeader() {
+        return node.status().get().leader() >= 0;
+    }
+
+    long unreadBytesMax() {
+        return limits.clients().unreadBytesMax();
     }
 
     SparseLog sparseLog() {

@@ -76,7 +76,10 @@ final class ReplicaWait {
         CompletableFuture.allOf(round)
                 .thenRun(() -> node.network()
                         .loop()
-                        .schedule(this::ask, holders.size() > wanted ? 0 : pauseMillis, TimeUnit.MILLISECONDS));
+                        .schedule(
+                                () -> node.network().turns().run(this::ask),
+                                holders.size() > wanted ? 0 : pauseMillis,
+                                TimeUnit.MILLISECONDS));
     }
 
     private void note(Result result) {

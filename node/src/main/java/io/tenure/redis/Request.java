@@ -3,13 +3,17 @@ package io.tenure.redis;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
+import java.util.Set;
 
 /** One command as it was sent: its name at place 0, then its arguments. */
 final class Request {
+    /** The memory of a word's array, and its share of the steps that are made of it. */
+    static final int WORD_OVERHEAD_BYTES = 96;
+
     private static final int SHOWN_BYTES_MAX = 128;
     private static final int INTEGER_BYTES_MAX = 20;
 
@@ -45,9 +49,25 @@ final class Request {
         return UnsafeByteOperations.unsafeWrap(words[place]);
     }
 
-    /** All from this place on. */
-    List<ByteString> from(int place) {
-        return IntStream.range(place, words.length).mapToObj(this::bytes).toList();
+    /** A view of all words from this position on. */
+    List<ByteString> from(int first) {
+        return new AbstractList<>() {
+            @Override
+            public ByteString get(int index) {
+                return bytes(first + index);
+            }
+
+            @Override
+            public int size() {
+                return words.length - first;
+            }
+        };
+    }
+
+    /** Whether there is nothing from this position on, or only SYNC or ASYNC. */
+    boolean endsWithFlushMode(int place) {
+        return count() == place
+                || (count() == place + 1 && Set.of("sync", "async").contains(word(place)));
     }
 
     /** Its beginning, for a message. */
@@ -79,7 +99,7 @@ final class Request {
     long heldBytes() {
         long bytes = 0;
         for (byte[] word : words) {
-            bytes += word.length + 2 * Long.BYTES;
+            bytes += word.length + WORD_OVERHEAD_BYTES;
         }
         return bytes;
     }

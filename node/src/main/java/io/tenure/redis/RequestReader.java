@@ -3,12 +3,12 @@ package io.tenure.redis;
 import io.netty.buffer.ByteBuf;
 import io.tenure.protocol.Limits;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Finds the commands in what a connection brings, in pieces of any size: arrays of bulk strings, or lines as a person types them. Each
- * byte is looked at once, and copied when its command is whole. A command that is too large is passed over and refused: who is still
+ * byte is looked at once, and copied when its word is whole. A command that is too large is passed over and refused: who is still
  * sending would hear nothing of an error if the connection were closed.
  */
 final class RequestReader {
@@ -22,16 +22,25 @@ final class RequestReader {
 
     private static final int HEAD_BYTES_MAX = 16;
     private static final int USUAL_WORDS = 8;
+
+    /** One call does this much work at most, counted in bytes. A word or an empty command counts as {@link #WORD_WORK}. */
+    private static final int WORK_A_CALL = 256 << 10;
+
+    private static final int WORD_WORK = 256;
     private static final byte[] NO_NAME = {};
     private static final long INCOMPLETE = Long.MIN_VALUE;
 
     private final int wordBytesMax;
     private final int commandBytesMax;
 
-    /** Start and length of each word so far; starts count from the reader index, as {@link #scanned} does. */
-    private int[] places = new int[2 * USUAL_WORDS];
+    /** The complete words of the current command. */
+    private List<byte[]> words = new ArrayList<>(USUAL_WORDS);
 
-    private int words;
+    /** What those words took on the wire. */
+    private int commandBytes;
+
+    private int wordLength;
+    private long workLeft;
     private long wordsLeft;
     private int scanned;
 
@@ -48,10 +57,21 @@ final class RequestReader {
         this.commandBytesMax = commandBytesMax;
     }
 
+    /** The memory of the command that is partly read. */
+    long heldBytes() {
+        return commandBytes + (long) Request.WORD_OVERHEAD_BYTES * words.size() + name.length;
+    }
+
+    /** Whether the last call of {@link #next} stopped only to let other work run. */
+    boolean isPaused() {
+        return workLeft <= 0;
+    }
+
     /** Takes the next command out; null if it is not whole yet. Unread bytes must stay as they are until the next call. */
     Request next(ByteBuf in) throws ProtocolException {
+        workLeft = WORK_A_CALL;
         while (wordsLeft == 0) {
-            if (!in.isReadable()) {
+            if (!in.isReadable() || isPaused()) {
                 return null;
             }
             if (in.getByte(in.readerIndex()) == '*') {
@@ -66,8 +86,11 @@ final class RequestReader {
             }
         }
         while (wordsLeft > 0) {
-            boolean isWhole = (bytesLeft > 0 || beginWord(in)) && endWord(in);
-            if (refusal != null) {
+            boolean isWhole = !isPaused() && (bytesLeft > 0 || beginWord(in)) && endWord(in);
+            if (isWhole && refusal == null) {
+                keepWord(in);
+            }
+            if (isWhole || (refusal != null && scanned > 0)) {
                 drop(in);
             }
             if (!isWhole) {
@@ -75,7 +98,20 @@ final class RequestReader {
             }
             wordsLeft--;
         }
-        return take(in);
+        Request request = refusal == null ? new Request(words.toArray(byte[][]::new)) : new Request(name, refusal);
+        discard();
+        return request;
+    }
+
+    /** Frees the words of the current command. */
+    void discard() {
+        if (words.size() > USUAL_WORDS) {
+            words = new ArrayList<>(USUAL_WORDS);
+        }
+        words.clear();
+        commandBytes = 0;
+        refusal = null;
+        name = NO_NAME;
     }
 
     private boolean beginArray(ByteBuf in) throws ProtocolException {
@@ -107,26 +143,21 @@ final class RequestReader {
             throw new ProtocolException("invalid bulk length");
         }
         bytesLeft = length + 2;
+        wordLength = (int) length;
         if (refusal == null) {
-            refusal = tooLarge((int) length);
-            name = refusal == null || words == 0 ? NO_NAME : copyWord(in, 0);
-        }
-        if (refusal == null) {
-            places = 2 * words == places.length ? Arrays.copyOf(places, 2 * places.length) : places;
-            places[2 * words] = scanned;
-            places[2 * words + 1] = (int) length;
-            words++;
+            refusal = tooLarge(wordLength);
+            name = refusal == null || words.isEmpty() ? NO_NAME : words.get(0);
         }
         return true;
     }
 
     /** With this word; null if it is not. */
     private String tooLarge(int length) {
-        if (words == 1 && wordsLeft >= WORDS_MAX) {
+        if (words.size() == 1 && wordsLeft >= WORDS_MAX) {
             return "a command of " + (wordsLeft + 1) + " words; at most " + WORDS_MAX + " are allowed";
         }
         String tooLong = Limits.tooLong("value", length, wordBytesMax);
-        return tooLong == null && scanned + bytesLeft > commandBytesMax
+        return tooLong == null && commandBytes + scanned + bytesLeft > commandBytesMax
                 ? "a command of more than " + commandBytesMax + " bytes; split it"
                 : tooLong;
     }
@@ -167,30 +198,15 @@ final class RequestReader {
         return INCOMPLETE;
     }
 
-    private Request take(ByteBuf in) {
-        Request request = refusal == null ? new Request(copyWords(in)) : new Request(name, refusal);
-        drop(in);
-        places = words > USUAL_WORDS ? new int[2 * USUAL_WORDS] : places;
-        words = 0;
-        refusal = null;
-        return request;
-    }
-
-    private byte[][] copyWords(ByteBuf in) {
-        byte[][] copies = new byte[words][];
-        for (int i = 0; i < words; i++) {
-            copies[i] = copyWord(in, i);
-        }
-        return copies;
-    }
-
-    private byte[] copyWord(ByteBuf in, int place) {
-        byte[] copy = new byte[places[2 * place + 1]];
-        in.getBytes(in.readerIndex() + places[2 * place], copy);
-        return copy;
+    private void keepWord(ByteBuf in) {
+        byte[] word = new byte[wordLength];
+        in.getBytes(in.readerIndex() + scanned - 2 - wordLength, word);
+        words.add(word);
+        commandBytes += scanned;
     }
 
     private void drop(ByteBuf in) {
+        workLeft -= WORD_WORK + scanned;
         in.skipBytes(scanned);
         scanned = 0;
     }

@@ -1,5 +1,7 @@
 package io.tenure.redis;
 
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.StepReply;
 import java.util.List;
 
@@ -14,6 +16,26 @@ import java.util.List;
 record Results(List<StepReply> steps, Boolean changedAny, long timeMillis) {
     /** Of a plan without steps. */
     static final Results NONE = new Results(List.of(), false, 0);
+
+    /** The memory of the objects that hold the result for one key. */
+    private static final int KEY_OVERHEAD_BYTES = 192;
+
+    /** The memory that a result of the forwarder uses. */
+    static long heldBytes(Result result) {
+        long bytes = 0;
+        if (result instanceof Result.FoundMany found) {
+            for (KeyVersion version : found.versions()) {
+                bytes += KEY_OVERHEAD_BYTES + version.getValue().size();
+            }
+        } else if (result instanceof Result.Judged judged) {
+            bytes = judged.reply().getSerializedSize()
+                    + (long) KEY_OVERHEAD_BYTES * judged.reply().getStepsCount();
+        } else if (result instanceof Result.Spanned page) {
+            bytes = page.reply().getSerializedSize()
+                    + (long) KEY_OVERHEAD_BYTES * page.reply().getScan().getKeysCount();
+        }
+        return bytes;
+    }
 
     /** Those of a part of the steps. */
     Results part(int from, int count, boolean isAll) {

@@ -7,7 +7,6 @@ import io.tenure.redis.Command.Keys;
 import io.tenure.redis.Command.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,14 +18,16 @@ import java.util.stream.IntStream;
  * spaces, capitals, semicolons and the kind of quotes; each is one step with a condition.
  */
 final class Scripts {
-    private static final int LOADED_MAX = 1000;
+    /** The prefix of a refused script. phpredis turns ERR into a result of false, which callers mistake for the script's result. */
+    static final String REFUSED = "NOPERM ";
+
     private static final int SCRIPT_BYTES_MAX = 4096;
     private static final Pattern LAYOUT = Pattern.compile("--[^\\[\\n][^\\n]*|[\\s;]");
-    private static final String UNKNOWN =
-            "ERR Tenure runs no Lua: it knows only the usual scripts that release or extend a lock. Use SET IFEQ, DELEX IFEQ, or WATCH and MULTI";
+    private static final String UNKNOWN = REFUSED
+            + "Tenure runs no Lua: it knows only the usual scripts that release or extend a lock. Use SET IFEQ, DELEX IFEQ, or WATCH and MULTI";
 
     /** What is done if the one key has the value of the first argument. */
-    private enum Script {
+    enum Script {
         DELETE(1),
         EXPIRE_IN_SECONDS(2),
         EXPIRE_IN_MILLIS(2),
@@ -41,9 +42,6 @@ final class Scripts {
     }
 
     private final Map<String, Script> byPlainDigest = new HashMap<>();
-
-    /** By the digest of the text as it was sent; the oldest first. */
-    private final Map<String, Script> loaded = new LinkedHashMap<>();
 
     Scripts() {
         // Those of Lock in redis-py.
@@ -73,44 +71,47 @@ final class Scripts {
                         -3,
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
-                        (session, request) -> plan(loaded.get(load(request.array(1))), request)),
+                        (session, request) ->
+                                plan(session.state.scripts.get(load(session, request.array(1))), request)),
                 new Command(
                         "evalsha",
                         -3,
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
-                        (session, request) -> plan(loaded.get(request.word(1)), request)),
-                Command.local("script", -2, (session, request) -> script(request)));
+                        (session, request) -> plan(session.state.scripts.get(request.word(1)), request)),
+                Command.local("script", -2, this::script));
     }
 
     /** Returns its digest. */
-    private String load(byte[] text) {
+    private String load(Session session, byte[] text) {
         Script script = text.length > SCRIPT_BYTES_MAX
                 ? null
                 : byPlainDigest.get(plainDigest(new String(text, StandardCharsets.UTF_8)));
         if (script == null) {
             throw new CommandException(UNKNOWN);
         }
-        if (loaded.size() == LOADED_MAX) {
-            loaded.remove(loaded.keySet().iterator().next());
-        }
         String digest = Sha1.of(text);
-        loaded.put(digest, script);
+        session.state.scripts.put(digest, script);
         return digest;
     }
 
-    private Reply script(Request request) {
+    private Reply script(Session session, Request request) {
         return switch (request.word(1)) {
             case "load" -> {
                 Command.requireCount(request, 3, 3);
-                yield Reply.of(load(request.array(2)));
+                yield Reply.of(load(session, request.array(2)));
             }
-            case "exists" ->
-                new Reply.Array(IntStream.range(2, request.count())
-                        .mapToObj(place -> Reply.of(loaded.containsKey(request.word(place))))
+            case "exists" -> {
+                Command.requireCount(request, 3, Integer.MAX_VALUE);
+                yield new Reply.Array(IntStream.range(2, request.count())
+                        .mapToObj(place -> Reply.of(session.state.scripts.get(request.word(place)) != null))
                         .toList());
+            }
             case "flush" -> {
-                loaded.clear();
+                if (!request.endsWithFlushMode(2)) {
+                    throw new CommandException("ERR SCRIPT FLUSH takes only the option SYNC or ASYNC");
+                }
+                session.state.scripts.flush();
                 yield Reply.OK;
             }
             default -> throw Command.unknownSubcommand(request);
@@ -122,7 +123,7 @@ final class Scripts {
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
         if (request.integer(2) != 1 || request.count() < 4 + script.arguments) {
-            throw new CommandException("ERR this script takes 1 key and " + script.arguments + " arguments");
+            throw new CommandException(REFUSED + "this script takes 1 key and " + script.arguments + " arguments");
         }
         ByteString key = request.bytes(3);
         if (script == Script.DELETE) {

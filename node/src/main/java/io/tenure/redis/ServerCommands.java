@@ -25,6 +25,8 @@ final class ServerCommands {
 
     private static final Set<String> ALL_SECTIONS = Set.of("all", "default", "everything");
 
+    private static final int PATTERN_BYTES_MAX = 4096;
+
     private ServerCommands() {}
 
     static List<Command> all() {
@@ -72,10 +74,7 @@ final class ServerCommands {
                 "proto-max-bulk-len", Integer.toString(session.port().valueBytesMax())));
         List<ByteString> names =
                 settings.keySet().stream().map(ByteString::copyFromUtf8).toList();
-        return new Reply.Pairs(IntStream.range(2, request.count())
-                .mapToObj(place -> new Glob(ByteString.copyFromUtf8(request.word(place))))
-                .flatMap(glob -> glob.filter(names).stream())
-                .distinct()
+        return new Reply.Pairs(Glob.matchNames(request.from(2), PATTERN_BYTES_MAX, names).stream()
                 .flatMap(name -> Stream.of(new Reply.Bulk(name), Reply.of(settings.get(name.toStringUtf8()))))
                 .toList());
     }
@@ -84,7 +83,7 @@ final class ServerCommands {
         Set<String> asked =
                 IntStream.range(1, request.count()).mapToObj(request::word).collect(Collectors.toSet());
         boolean wantsAll = asked.isEmpty() || !Collections.disjoint(asked, ALL_SECTIONS);
-        return new Reply.Text(sections(session.port()).entrySet().stream()
+        return Reply.text(sections(session.port()).entrySet().stream()
                 .filter(section -> wantsAll || asked.contains(section.getKey().toLowerCase(Locale.ROOT)))
                 .map(section -> "# " + section.getKey() + "\r\n"
                         + section.getValue().stream().map(line -> line + "\r\n").collect(Collectors.joining()))

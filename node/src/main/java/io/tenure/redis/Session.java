@@ -1,39 +1,49 @@
 package io.tenure.redis;
 
-import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result;
+import io.tenure.net.ClientTurns;
 import io.tenure.protocol.HostPort;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** What a connection has said of itself, and what its commands leave behind for later ones. */
 final class Session {
+    /** The memory account of the connection, in bytes. */
+    interface Memory {
+        /** Reports the current use to the budget, which may close the connection. */
+        void recount();
+
+        long inputBytes();
+
+        long outputBytes();
+
+        long totalBytes();
+    }
+
+    /** A job reports its memory to the budget after it has grown by this much. */
+    private static final int RECOUNT_BYTES = 16 << 10;
+
     private final RedisPort port;
     private final long id;
     private final String remoteAddress;
     private final long sinceMillis = System.currentTimeMillis();
     private final Multi multi = new Multi(this);
 
-    final Set<ByteString> channels = new LinkedHashSet<>();
-    final Set<ByteString> patterns = new LinkedHashSet<>();
+    final Subscriptions channels = new Subscriptions();
+    final Subscriptions patterns = new Subscriptions();
+    ClientState state;
     boolean isResp3;
-
-    /** After READONLY: a follower is to answer its reads. */
-    boolean readsHere;
-
-    /** After Valkey's CLIENT CAPA redirect. */
-    boolean takesRedirects;
-
     boolean hasQuit;
 
     /** The client sends no more; it may be gone, or wait for its answers. */
     boolean hasInputEnded;
 
-    String name = "";
-    String libraryName = "";
-    String libraryVersion = "";
-
+    private Memory memory;
+    private long jobBytes;
+    private long repliesToSkip;
+    private long lastInputMillis = sinceMillis;
     private String lastCommand = "NULL";
     private long writtenIndex;
     private boolean isLastWriteUnknown;
@@ -43,6 +53,7 @@ final class Session {
         this.port = port;
         this.id = id;
         this.remoteAddress = remoteAddress;
+        state = new ClientState(port.scripts());
     }
 
     RedisPort port() {
@@ -55,6 +66,98 @@ final class Session {
 
     Multi multi() {
         return multi;
+    }
+
+    void countMemoryIn(Memory account) {
+        memory = account;
+    }
+
+    /** The memory that outlasts a command, and that of the running job. */
+    long heldBytes() {
+        return state.heldBytes() + channels.heldBytes() + patterns.heldBytes() + multi.heldBytes() + jobBytes;
+    }
+
+    /** Counts memory until {@link #endJob}; a negative number gives it back earlier. This may close the connection. */
+    void holdForJob(long bytes) {
+        long before = jobBytes;
+        jobBytes += bytes;
+        if (jobBytes / RECOUNT_BYTES != before / RECOUNT_BYTES) {
+            memory.recount();
+        }
+    }
+
+    void endJob() {
+        jobBytes = 0;
+    }
+
+    /** Sends a transaction for a job, which continues as after {@link #continueInTurn}. */
+    CompletableFuture<Result> transact(TransactionRequest transaction) {
+        return continueInTurn(port.forwarder().transact(transaction, port.timeoutMillis()));
+    }
+
+    /**
+     * Delivers a result of the forwarder within the clients' time slice, and counts its memory while it waits. If the connection
+     * closes, the future never completes, which ends the job.
+     */
+    CompletableFuture<Result> continueInTurn(CompletableFuture<Result> future) {
+        return future.thenCompose(result -> {
+            long bytes = Results.heldBytes(result);
+            holdForJob(bytes);
+            return repeatInTurns(() -> true).thenApply(done -> {
+                holdForJob(-bytes);
+                return result;
+            });
+        });
+    }
+
+    /** Runs a short step within the clients' time slices until it returns true. If the connection closes, the future never completes. */
+    CompletableFuture<Void> repeatInTurns(BooleanSupplier step) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (!isClosed) {
+            // Never within this call: the caller has yet to attach what follows, which must run in the turn too.
+            port.node().network().turns().runLater(() -> repeat(step, done));
+        }
+        return done;
+    }
+
+    private void repeat(BooleanSupplier step, CompletableFuture<Void> done) {
+        ClientTurns turns = port.node().network().turns();
+        try {
+            while (!isClosed) {
+                if (step.getAsBoolean()) {
+                    done.complete(null);
+                    return;
+                }
+                if (turns.isSliceOver()) {
+                    turns.runLater(() -> repeat(step, done));
+                    return;
+                }
+            }
+        } catch (RuntimeException e) {
+            done.completeExceptionally(e);
+        }
+    }
+
+    /** For CLIENT REPLY. */
+    void skipReplies(long count) {
+        repliesToSkip = count;
+    }
+
+    long repliesToSkip() {
+        return repliesToSkip;
+    }
+
+    /** Whether the client wants the reply that is due. Call it once for each command. */
+    boolean takesNextReply() {
+        if (repliesToSkip == 0) {
+            return true;
+        }
+        repliesToSkip--;
+        return false;
+    }
+
+    void onInput() {
+        lastInputMillis = System.currentTimeMillis();
     }
 
     void onCommand(Command command) {
@@ -82,7 +185,7 @@ final class Session {
 
     /** What is read under a WATCH must be no older than the revision that it guards. */
     int stalenessMillisMax() {
-        return readsHere && !multi.isWatching() ? port.readOnlyStalenessMillis() : 0;
+        return state.readsHere && !multi.isWatching() ? port.readOnlyStalenessMillis() : 0;
     }
 
     int subscriptions() {
@@ -96,8 +199,8 @@ final class Session {
 
     /** Where a command with keys is to be sent instead; null if it is taken here. */
     HostPort sendsAwayTo(boolean isRead) {
-        boolean goesItself = port.isCluster() || takesRedirects;
-        return goesItself && !(isRead && readsHere) ? port.topology().leaderElsewhere() : null;
+        boolean goesItself = port.isCluster() || state.takesRedirects;
+        return goesItself && !(isRead && state.readsHere) ? port.topology().leaderElsewhere() : null;
     }
 
     void onClosed() {
@@ -114,17 +217,29 @@ final class Session {
         channels.clear();
         patterns.clear();
         isResp3 = false;
-        readsHere = false;
-        name = "";
+        repliesToSkip = 0;
+        state.readsHere = false;
+        state.hasSelectFailed = false;
+        state.name = "";
     }
 
-    /** A line of CLIENT LIST. */
+    /** A line of CLIENT LIST. Clients parse every numeric field of Redis 7.2, so those that mean nothing here are constants. */
     String describe() {
         HostPort own = port.topology().ownAddress();
-        return "id=" + id + " addr=" + remoteAddress + " laddr=" + own.host() + ":" + own.port() + " name=" + name
-                + " age=" + TimeUnit.MILLISECONDS.toSeconds(Math.max(0, System.currentTimeMillis() - sinceMillis))
-                + " flags=" + (multi.isOpen() ? "x" : "N") + " db=0 sub=" + channels.size() + " psub=" + patterns.size()
-                + " cmd=" + lastCommand + " user=default resp=" + (isResp3 ? 3 : 2) + " lib-name=" + libraryName
-                + " lib-ver=" + libraryVersion + "\n";
+        String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");
+        return "id=" + id + " addr=" + remoteAddress + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
+                + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
+                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 sub=" + channels.size() + " psub="
+                + patterns.size()
+                + " ssub=0 multi=" + (multi.isOpen() ? multi.queuedCommands() : -1) + " qbuf=" + memory.inputBytes()
+                + " qbuf-free=0 argv-mem=0 multi-mem=" + multi.heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="
+                + memory.outputBytes()
+                + " tot-mem=" + memory.totalBytes() + " events=r cmd=" + lastCommand + " user=default redir=-1 resp="
+                + (isResp3 ? 3 : 2)
+                + " lib-name=" + state.libraryName + " lib-ver=" + state.libraryVersion + "\n";
+    }
+
+    private static long secondsSince(long millis) {
+        return TimeUnit.MILLISECONDS.toSeconds(Math.max(0, System.currentTimeMillis() - millis));
     }
 }

@@ -17,6 +17,9 @@ final class StringCommands {
     private static final String NO_FLOAT = "ERR value is not a valid float";
     private static final Pattern INFINITE = Pattern.compile("[+-]?inf(inity)?");
 
+    /** Longer than any number that {@link Decimals} accepts. */
+    private static final int DECIMAL_BYTES_MAX = 1024;
+
     /** Nobody's key. Set and deleted within one transaction, so it is in no log; it carries a verdict from one step to the next. */
     private static final ByteString FLAG = ByteString.copyFromUtf8(Long.toHexString(new SecureRandom().nextLong()));
 
@@ -78,8 +81,11 @@ final class StringCommands {
                 condition = only(condition, option);
                 step.clearConditions().addConditions(Steps.when(key).setPresent(option.equals("xx")));
             } else if (option.equals("ifeq") && hasArgument) {
-                condition = only(condition, option);
-                step.clearConditions().addConditions(Steps.when(key).setValue(request.bytes(++place)));
+                if (condition != null) {
+                    throw CommandException.syntax();
+                }
+                condition = option;
+                step.addConditions(Steps.when(key).setValue(request.bytes(++place)));
             } else if (option.equals("keepttl")) {
                 deadline = only(deadline, option);
                 step.setMillisLater(0);
@@ -197,7 +203,8 @@ final class StringCommands {
         if (INFINITE.matcher(request.word(2)).matches()) {
             throw new CommandException("ERR increment would produce NaN or Infinity");
         }
-        if (!Decimals.isOne(request.bytes(2).toStringUtf8())) {
+        if (request.array(2).length > DECIMAL_BYTES_MAX
+                || !Decimals.isOne(request.bytes(2).toStringUtf8())) {
             throw new CommandException(NO_FLOAT);
         }
         KeyStep.Builder step = Steps.of(StepKind.ADD_DECIMAL, request.bytes(1)).setValue(request.bytes(2));

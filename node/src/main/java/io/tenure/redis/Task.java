@@ -4,7 +4,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** What a command comes to. */
-sealed interface Task permits Plan, Task.Job {
+sealed interface Task permits Plan, Task.Job, Task.Unfinished {
+    /** The memory that it uses in addition to its request. */
+    default long heldBytes() {
+        return 0;
+    }
+
+    /** Takes too long to plan in one step. */
+    non-sealed interface Unfinished extends Task {
+        /** Does a short step, and returns itself or the finished task. */
+        Task planMore();
+    }
+
     /** Runs alone, once all before it on its connection is answered. Ends with a {@link CommandException} if it fails. */
     @FunctionalInterface
     non-sealed interface Job extends Task {

@@ -19,8 +19,7 @@ final class BatchTest {
         Batch batch = new Batch(session);
         for (String command : commands) {
             Request request = new Request(InlineWords.of(command).toArray(byte[][]::new));
-            assertThat(batch.add((Plan) session.port().commands().plan(session, request)))
-                    .isTrue();
+            assertThat(batch.add((Plan) Planning.plan(session, request))).isTrue();
         }
         List<String> answers = new ArrayList<>();
         batch.answer(result, reply -> answers.add(Planning.written(reply, false).strip()));
@@ -81,7 +80,7 @@ final class BatchTest {
         RedisPortTarget.read(said.getBytes(StandardCharsets.UTF_8), 1, requests);
 
         List<Plan> plans = requests.stream()
-                .map(request -> (Plan) session.port().commands().plan(session, request))
+                .map(request -> (Plan) Planning.plan(session, request))
                 .toList();
 
         assertThat(plans).noneMatch(Plan::needsData);
@@ -93,13 +92,21 @@ final class BatchTest {
         assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.NOT_LEADER), "INCR n"))
                 .containsExactly("-CLUSTERDOWN no leader; why");
         assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.BUSY), "INCR n"))
-                .containsExactly("-TRYAGAIN too much under way; why");
+                .containsExactly("-TRYAGAIN too many requests in flight; why");
         assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.DISK_FULL), "INCR n"))
                 .containsExactly("-MISCONF why");
         String unknown = "-UNKNOWN may or may not have taken effect; why";
         assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.DISK_FULL), "GET n", "INCR n", "WAIT 1 0"))
                 .containsExactly(unknown, unknown, ":0");
         assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.UNKNOWN), "TTL n"))
-                .containsExactly("-CLUSTERDOWN no leader; why");
+                .containsExactly("-TRYAGAIN a node is slow or unreachable; why");
+    }
+
+    @Test
+    void aTimeoutBlamesAMissingLeaderOnlyIfTheNodeKnowsNone() {
+        Result.Failed timeout = new Result.Failed(Result.Failure.NOT_DONE, -1, -1, "why", null);
+        assertThat(CommandException.of(Planning.session(false, 1), timeout))
+                .hasMessage("TRYAGAIN a node is slow or unreachable; why");
+        assertThat(CommandException.of(Planning.session(false, -1), timeout)).hasMessage("CLUSTERDOWN no leader; why");
     }
 }

@@ -55,6 +55,19 @@ final class PatternsTest {
                 .hasMessageContaining("takes too long");
     }
 
+    @Test
+    void matchingPausesWithinOneCostlyKey() {
+        ByteString key = ByteString.copyFromUtf8("a".repeat(4095) + "b");
+        Glob glob = glob("*" + "a".repeat(2000) + "b");
+        glob.begin(List.of(key));
+        int pauses = 0;
+        while (!glob.matchMore()) {
+            pauses++;
+        }
+        assertThat(pauses).isGreaterThan(100);
+        assertThat(glob.takeMatches()).containsExactly(key);
+    }
+
     /** As {@code CLUSTER KEYSLOT} of Redis 7.0 tells them. */
     @ParameterizedTest
     @CsvSource({"123456789, 12739", "a, 15495", "x{a}y{b}, 15495", "{}a, 10875", "'', 0"})

@@ -51,7 +51,7 @@ public final class RedisPortTarget {
         try {
             for (int from = 0; from < said.length; from += pieceBytes) {
                 in.discardReadBytes().writeBytes(said, from, Math.min(pieceBytes, said.length - from));
-                for (Request request = reader.next(in); request != null; request = reader.next(in)) {
+                for (Request request = next(reader, in); request != null; request = next(reader, in)) {
                     requests.add(request);
                     told.add(
                             request.refusal() != null
@@ -67,9 +67,17 @@ public final class RedisPortTarget {
         return told;
     }
 
+    private static Request next(RequestReader reader, ByteBuf in) throws ProtocolException {
+        Request request = reader.next(in);
+        while (request == null && reader.isPaused()) {
+            request = reader.next(in);
+        }
+        return request;
+    }
+
     private static Reply answer(Session session, Request request) {
         new Glob(request.bytes(request.count() - 1)).filter(request.from(0));
-        Task task = session.port().commands().plan(session, request);
+        Task task = Planning.plan(session, request);
         if (task instanceof Plan plan) {
             return plan.reply(
                     new Results(Collections.nCopies(plan.steps().size(), StepReply.getDefaultInstance()), null, 0));

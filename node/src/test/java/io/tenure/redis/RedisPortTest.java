@@ -10,6 +10,7 @@ import io.tenure.client.Versioned;
 import io.tenure.node.ClusterWithPorts;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands over sockets, at a cluster of three. */
 @Tag("slow")
@@ -91,7 +93,7 @@ final class RedisPortTest {
             TTL a | :79
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
-            EVAL "return 1" 0 | -ERR Tenure runs no Lua
+            EVAL "return 1" 0 | -NOPERM Tenure runs no Lua
             EVALSHA 0000 1 a me | -NOSCRIPT
             PING | +PONG
             """;
@@ -191,6 +193,24 @@ final class RedisPortTest {
     }
 
     @Test
+    void aClientThatHasClosedItsOutputGetsRepliesThatOverflowTheSocket() throws Exception {
+        RespClient client = atFollower();
+        RespClient other = atFollower();
+        String value = "v".repeat(64 << 10);
+        client.call("SET", "large", value);
+        // The first write delays the replies until the node has seen the end of the input.
+        client.send("DEL absent\nDBSIZE\n" + "GET large\n".repeat(150) + "DBSIZE\nSET done 1\n");
+        client.endOutput();
+        ClusterWithPorts.await(
+                "the last command", () -> other.call("EXISTS", "done").equals(":1"));
+
+        assertThat(client.read() + client.read()).isEqualTo(":0:1");
+        for (int i = 0; i < 150; i++) {
+            assertThat(client.read()).hasSize(value.length() + 2);
+        }
+    }
+
+    @Test
     void scansFindEveryKeyOnceAndOneDelTakesThemAll() throws IOException {
         RespClient client = atFollower();
         List<String> keys =
@@ -236,6 +256,7 @@ final class RedisPortTest {
                 CLIENT MAINT_NOTIFICATIONS ON | -ERR unknown subcommand 'MAINT_NOTIFICATIONS'
                 "x\\r\\n+OK" | -ERR unknown command 'x??+OK'
                 SELECT 1 | -ERR DB index is out of range
+                SELECT 0 | +OK
                 INFO replication | "txt:# Replication
                 COMMAND INFO mset | [["mset", :-3, [+write], :1, :-1, :2,
                 CLUSTER SLOTS | -ERR This instance has cluster support disabled
@@ -247,6 +268,201 @@ final class RedisPortTest {
                 QUIT | +OK
                 """);
         assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", "SELECT -1", "SELECT one", "SELECT", "SELECT 1 2"})
+    void afterAFailedSelectNoCommandTouchesKeys(String select) throws IOException {
+        String script = """
+                SET a 1 | +OK
+                %s | -ERR
+                GET a | -NOPERM SELECT failed
+                SET a 2 | -NOPERM
+                DEL a | -NOPERM
+                FLUSHDB | -NOPERM
+                FLUSHALL | -NOPERM
+                KEYS * | -NOPERM
+                SCAN 0 | -NOPERM
+                DBSIZE | -NOPERM
+                EVALSHA 0000 1 a me | -NOPERM
+                WATCH a | -NOPERM
+                UNWATCH | +OK
+                PING | +PONG
+                HELLO 2 | ["server"
+                MULTI | +OK
+                SET a 2 | -NOPERM
+                SELECT 0 | +QUEUED
+                EXEC | -EXECABORT
+                GET a | -NOPERM
+                SELECT 0 | +OK
+                GET a | "1"
+                SELECT 1 | -ERR
+                RESET | +RESET
+                GET a | "1"
+                """.formatted(select);
+        play(connect(cluster.clusterPort(cluster.leader())), script);
+        playAtOnce(atFollower(), script);
+    }
+
+    @Test
+    void aSelectInATransactionCountsOnceItIsExecuted() throws IOException {
+        playAtOnce(atFollower(), """
+                MULTI | +OK
+                SELECT 1 | +QUEUED
+                DISCARD | +OK
+                MULTI | +OK
+                SET a 1 | +QUEUED
+                SELECT 1 | +QUEUED
+                SET a 2 | +QUEUED
+                EXEC | [+OK, -ERR DB index is out of range, -NOPERM SELECT failed
+                FLUSHDB | -NOPERM
+                MULTI | +OK
+                SELECT 0 | +QUEUED
+                GET a | +QUEUED
+                EXEC | [+OK, "1"]
+                GET a | "1"
+                """);
+    }
+
+    @Test
+    void anAbortedExecChangesNothing() throws IOException {
+        String script = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
+        String other = script + ";";
+        String queue = """
+                MULTI | +OK
+                CLIENT SETNAME changed | +QUEUED
+                CLIENT CAPA redirect | +QUEUED
+                SCRIPT FLUSH | +QUEUED
+                EVAL "%s" 1 a me | +QUEUED
+                SELECT 1 | +QUEUED
+                """.formatted(other);
+        String exists = "SCRIPT EXISTS %s %s | "
+                .formatted(
+                        Sha1.of(script.getBytes(StandardCharsets.UTF_8)),
+                        Sha1.of(other.getBytes(StandardCharsets.UTF_8)));
+        String unchanged = "CLIENT GETNAME | nil\nSET w 1 | +OK\n" + exists + "[:1, :0]";
+        RespClient client = atFollower();
+        play(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"");
+
+        playAtOnce(client, "WATCH w | +OK\nSET w 1 | +OK\n" + queue + "EXEC | nil\n" + unchanged);
+        playAtOnce(client, queue + "CLIENT LIST | +QUEUED\nEXEC | -EXECABORT\n" + unchanged);
+        playAtOnce(
+                client,
+                queue + "SELECT 0 | +QUEUED\nGET " + "k".repeat(4097) + " | +QUEUED\nEXEC | -ERR\n" + unchanged);
+        playAtOnce(client, queue + "EXEC | [+OK\nCLIENT GETNAME | \"changed\"\n" + exists + "[:0, :1]");
+    }
+
+    @Test
+    void optionsAreObeyedOrRefused() throws IOException {
+        RespClient subscriber = connect(cluster.clusterPort(cluster.leader()));
+        String id = subscriber.call("CLIENT", "ID").substring(1);
+        subscriber.call("SUBSCRIBE", "news");
+        RespClient client = connect(cluster.clusterPort(cluster.leader()));
+        assertThat(client.call("CLIENT", "LIST", "ID", id, "0"))
+                .startsWith("\"id=" + id + " ")
+                .containsOnlyOnce("addr=127.0.0.1:" + cluster.clusterPort(cluster.leader()));
+        assertThat(client.call("CLIENT", "LIST", "TYPE", "pubsub"))
+                .contains("flags=P")
+                .doesNotContain("flags=N");
+        assertThat(client.call("CLIENT", "LIST", "TYPE", "normal"))
+                .contains("flags=N")
+                .doesNotContain("flags=P");
+        playAtOnce(client, """
+                CLIENT LIST TYPE replica | ""
+                CLIENT LIST TYPE other | -ERR Unknown client type 'other'
+                CLIENT LIST ID x | -ERR Invalid client ID
+                CLIENT LIST other | -ERR syntax error
+                CLIENT ID x | -ERR wrong number of arguments for 'client|id'
+                CLIENT GETNAME x | -ERR wrong number
+                CLIENT INFO x | -ERR wrong number
+                CLIENT CAPA | -ERR wrong number
+                CLUSTER SLOTS x | -ERR wrong number
+                COMMAND COUNT x | -ERR wrong number
+                COMMAND LIST x | -ERR syntax error
+                COMMAND LIST FILTERBY PATTERN CL* | ["client", "cluster"]
+                COMMAND LIST FILTERBY MODULE json | []
+                COMMAND LIST FILTERBY ACLCAT read | -ERR Tenure has no ACL categories
+                CONFIG GET %s? | []
+                SCRIPT FLUSH x | -ERR SCRIPT FLUSH
+                SCRIPT FLUSH ASYNC | +OK
+                SCRIPT EXISTS | -ERR wrong number
+                SCRIPT LOAD "return 1" | -NOPERM Tenure runs no Lua
+                SET a 1 IFEQ 2 IFEQ 3 | -ERR syntax error
+                """.formatted("*".repeat(128) + "x"));
+    }
+
+    @Test
+    void clientReplySuppressesReplies() throws IOException {
+        RespClient client = connect(cluster.redisPort(cluster.leader()));
+        client.send("""
+                CLIENT REPLY SKIP
+                SET a 1
+                INCR a
+                CLIENT REPLY OFF
+                GET a
+                INCR a
+                CLIENT REPLY SKIP
+                PING
+                PING
+                CLIENT REPLY ON
+                GET a
+                """);
+        assertThat(List.of(client.read(), client.read(), client.read())).containsExactly(":2", "+OK", "\"3\"");
+    }
+
+    @Test
+    void clientInfoHasTheNumericFieldsOfRedis() throws IOException {
+        RespClient client = atFollower();
+        client.call("WATCH", "a".repeat(4000), "b".repeat(4000));
+        String info = client.call("CLIENT", "INFO");
+        for (String field : List.of(
+                "id",
+                "fd",
+                "age",
+                "idle",
+                "db",
+                "sub",
+                "psub",
+                "ssub",
+                "multi",
+                "qbuf",
+                "qbuf-free",
+                "argv-mem",
+                "multi-mem",
+                "rbs",
+                "rbp",
+                "obl",
+                "oll",
+                "omem",
+                "redir",
+                "resp")) {
+            assertThat(info).containsPattern("[\" ]" + field + "=-?\\d+ ");
+        }
+        assertThat(Long.parseLong(info.replaceAll("(?s).* tot-mem=(\\d+) .*", "$1")))
+                .isGreaterThan(8000);
+    }
+
+    @Test
+    void theKeysThatKeysGathersAreCounted() throws Exception {
+        RespClient client = connect(cluster.redisPort(cluster.leader()));
+        playAtOnce(
+                client,
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> "SET " + "a".repeat(4000) + i + " v | +OK\n")
+                        .collect(Collectors.joining()));
+        String id = client.call("CLIENT", "ID").substring(1);
+        RespClient other = connect(cluster.redisPort(cluster.leader()));
+
+        // A page has 1 MiB, so only keys that were gathered from several pages come to more than 2 MB.
+        ClusterWithPorts.await("the keys are counted", () -> {
+            client.send("KEYS *aaaaa[0-9]*\n");
+            boolean isCounted = false;
+            for (int i = 0; i < 200 && !isCounted; i++) {
+                isCounted = other.call("CLIENT", "LIST", "ID", id).matches("(?s).* omem=0 tot-mem=[2-9]\\d{6} .*");
+            }
+            assertThat(client.read()).hasSizeGreaterThan(4_000_000);
+            return isCounted;
+        });
     }
 
     @Test
