@@ -2,19 +2,16 @@ package io.tenure.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WatchLogic;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
@@ -22,99 +19,128 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code /watch}: changes as server-sent events. The next ones are asked for when the last have left, so a slow reader holds one
- * event. The id of an event is the place after it; a browser sends it back when it connects again, at this node or another.
+ * {@code /watch}: changes as server-sent events. The next changes are requested when the last event has been sent, so a slow reader
+ * holds one event. The id of an event is the position after it, which a browser sends back when it reconnects to any node. A browser
+ * gives up for good on any status but 200, so a temporary problem is reported as an event. Confined to the HTTP thread.
  */
 final class EventStream {
-    private final Observed observed;
-    private final Channel channel;
-    private final WatchLogic logic;
+    static final String CONTENT_TYPE = "text/event-stream";
 
-    private EventStream(Observed observed, Channel channel, KeySpan span, long index) {
+    private static final int RETRY_MILLIS = 1000;
+
+    private final Observed observed;
+    private final Health health;
+    private final Client client;
+    private final KeySpan span;
+
+    /** Completes with null when the head of the response has been written. */
+    private final CompletableFuture<Response> opened = new CompletableFuture<>();
+
+    /** Null until the first position is known, and after the connection has closed. */
+    private WatchLogic logic;
+
+    /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
+    private long pageBytes;
+
+    private EventStream(Observed observed, Health health, Client client, KeySpan span) {
         this.observed = observed;
-        this.channel = channel;
-        logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
+        this.health = health;
+        this.client = client;
+        this.span = span;
+        client.channel().closeFuture().addListener(closed -> logic = null);
     }
 
-    /** Completes with null once the stream has begun; the connection is its own from then on. */
-    static CompletableFuture<Response> open(Observed observed, Serving node, Request request, Channel channel) {
+    /** Completes with null once the stream has begun; the connection belongs to the stream from then on. */
+    static CompletableFuture<Response> open(Observed observed, Health health, Request request, Client client) {
         request.allow("key", "prefix", "start", "end", "after", "list");
         KeySpan span = request.span();
-        return firstIndex(node, request, span)
-                .thenApplyAsync(
-                        index -> {
-                            new EventStream(observed, channel, span, index).begin(index);
-                            return null;
-                        },
-                        channel.eventLoop());
+        Optional<Long> index = firstIndex(request);
+        if (request.method().equals(HttpMethod.HEAD)) {
+            return CompletableFuture.completedFuture(response(ByteString.EMPTY));
+        }
+        EventStream stream = new EventStream(observed, health, client, span);
+        index.ifPresentOrElse(stream::beginAfter, stream::ask);
+        return stream.opened;
     }
 
-    private static CompletableFuture<Long> firstIndex(Serving node, Request request, KeySpan span) {
+    /** A stream that reports a problem and ends, which makes a browser reconnect. */
+    static Response retryLater(String why) {
+        return response(
+                event("event: trouble\nretry: " + RETRY_MILLIS + "\n", json -> json.writeStringField("error", why)));
+    }
+
+    /** The last header keeps nginx from buffering the stream. */
+    private static Response response(ByteString events) {
+        return new Response(HttpResponseStatus.OK, CONTENT_TYPE, events, Map.of("x-accel-buffering", "no"));
+    }
+
+    /** Empty if the watch begins now. A browser reconnects to the same address, so Last-Event-ID overrides the parameters. */
+    private static Optional<Long> firstIndex(Request request) {
         boolean lists = request.flag("list");
-        if (lists && request.text("after").isPresent()) {
+        Optional<Long> after = request.text("after").map(EventStream::parsePosition);
+        if (lists && after.isPresent()) {
             throw HttpException.badRequest("list begins with all keys, after with a position; give one of them");
         }
-        Optional<String> token =
-                Optional.ofNullable(request.headers().get("last-event-id")).or(() -> request.text("after"));
-        if (token.isPresent() || lists) {
-            try {
-                return CompletableFuture.completedFuture(
-                        token.map(Request::shown).map(PositionToken::parse).orElse(WatchLogic.UNLISTED));
-            } catch (IllegalArgumentException e) {
-                throw HttpException.badRequest(e.getMessage());
-            }
-        }
-        ClientRequest count = ClientRequest.newBuilder()
-                .setScan(ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.FOLLOWER))
-                .build();
-        return node.forward(forwarder -> forwarder.readSpan(count, Keys.TIMEOUT_MILLIS))
-                .thenApply(result -> HttpException.expect(Result.Spanned.class, result)
-                        .reply()
-                        .getIndex());
+        return request.header("Last-Event-ID")
+                .filter(id -> !id.isEmpty())
+                .map(EventStream::parsePosition)
+                .or(() -> lists ? Optional.of(WatchLogic.UNLISTED) : after);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // If it fails, so does the event behind it.
-    private void begin(long index) {
-        DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        Response.describe(head.headers(), "text/event-stream");
-        // Its end is that of the connection, which every version of HTTP understands; nginx is not to wait for it.
-        head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE).set("x-accel-buffering", "no");
-        channel.write(head);
+    private static long parsePosition(String token) {
+        try {
+            return PositionToken.parse(Request.shown(token));
+        } catch (IllegalArgumentException e) {
+            throw HttpException.badRequest(e.getMessage());
+        }
+    }
+
+    private void beginAfter(long index) {
+        logic = new WatchLogic(span, index, false, Limits.KEYS_A_REQUEST_MAX, Limits.WATCH_WAIT_MILLIS_MAX);
         tell(new WatchLogic.Told(List.of(), false, false, index));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Whatever is thrown closes the connection.
+    @SuppressWarnings("FutureReturnValueIgnored") // Every failure is handled.
     private void ask() {
-        Optional<Serving> node = observed.serving();
-        if (node.isEmpty() || !channel.isActive()) {
-            channel.close();
+        if (client.memory().isClosed()) {
             return;
         }
-        ClientRequest request = logic.request();
-        node.get()
-                .forward(forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS))
-                .thenAcceptAsync(this::onAnswer, channel.eventLoop())
+        Optional<Serving> node = observed.serving();
+        if (node.isEmpty()) {
+            sendTrouble(health.notServing());
+            return;
+        }
+        ClientRequest request = logic != null
+                ? logic.request()
+                : ClientRequest.newBuilder()
+                        .setScan(ScanRequest.newBuilder().setSpan(span).setMode(ReadMode.FOLLOWER))
+                        .build();
+        // Only while the logic keeps a page does it ask for changes up to an index.
+        client.memory()
+                .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
+        client.calls()
+                .read(node.get(), forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS))
+                .thenAccept(this::onResult)
                 .exceptionally(thrown -> {
-                    channel.pipeline().fireExceptionCaught(thrown);
+                    onFailure(thrown);
                     return null;
                 });
     }
 
-    private void onAnswer(Result result) {
-        if (result instanceof Result.Failed failed) {
-            // Nothing is lost, and it goes on when it can.
-            send(
-                    "event: trouble\n",
-                    json -> json.writeStringField("error", failed.reason()),
-                    Limits.WATCH_WAIT_MILLIS_MAX);
+    private void onResult(Result result) {
+        ClientReply reply = HttpException.expect(Result.Spanned.class, result).reply();
+        if (logic == null) {
+            beginAfter(reply.getIndex());
             return;
         }
-        WatchLogic.Told told = logic.onReply(((Result.Spanned) result).reply());
+        pageBytes = reply.hasScan() ? NodeCalls.bytesOf(result) : pageBytes;
+        WatchLogic.Told told = logic.onReply(reply);
         if (told == null) {
             ask();
         } else {
@@ -122,20 +148,35 @@ final class EventStream {
         }
     }
 
+    private void onFailure(Throwable thrown) {
+        if (client.memory().isClosed()) {
+            return;
+        }
+        HttpException refusal = HttpException.causeOf(thrown);
+        if (refusal != null) {
+            sendTrouble(refusal.getMessage());
+        } else {
+            client.channel().pipeline().fireExceptionCaught(thrown);
+        }
+    }
+
+    /** Nothing is lost, and the stream continues when it can. */
+    private void sendTrouble(String why) {
+        send(event("event: trouble\n", json -> json.writeStringField("error", why)), RETRY_MILLIS);
+    }
+
     private void tell(WatchLogic.Told told) {
         boolean isNews = !told.changes().isEmpty() || told.startsOver() || told.isResync();
         String position = PositionToken.of(told.index());
-        send(
-                "event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n",
-                json -> {
-                    json.writeStringField("position", position);
-                    if (isNews) {
-                        json.writeBooleanField("startsOver", told.startsOver());
-                        json.writeBooleanField("resync", told.isResync());
-                        writeChanges(json, told.changes());
-                    }
-                },
-                0);
+        Json.Fields data = json -> {
+            json.writeStringField("position", position);
+            if (isNews) {
+                json.writeBooleanField("startsOver", told.startsOver());
+                json.writeBooleanField("resync", told.isResync());
+                writeChanges(json, told.changes());
+            }
+        };
+        send(event("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", data), 0);
     }
 
     private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
@@ -151,14 +192,25 @@ final class EventStream {
         json.writeEndArray();
     }
 
-    /** JSON has no end of a line in it, so no value can end the event or begin a field. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The next question tells its failures itself.
-    private void send(String fields, Json.Fields data, int pauseMillis) {
-        ByteString event = ByteString.copyFromUtf8(fields + "data: ")
+    /** JSON has no line break in it, so no value can end the event or begin a field. */
+    private static ByteString event(String fields, Json.Fields data) {
+        return ByteString.copyFromUtf8(fields + "data: ")
                 .concat(Json.object(data))
                 .concat(ByteString.copyFromUtf8("\n"));
-        channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event.toByteArray())))
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
-                .addListener(sent -> channel.eventLoop().schedule(this::ask, pauseMillis, TimeUnit.MILLISECONDS));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The next request handles its own failures.
+    private void send(ByteString event, int pauseMillis) {
+        if (!opened.isDone()) {
+            HttpResponse head = response(ByteString.EMPTY).head();
+            // The stream ends with the connection, which every version of HTTP understands.
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            client.writer().beginStream(head);
+            opened.complete(null);
+        }
+        client.writer()
+                .sendEvent(
+                        event,
+                        () -> client.channel().eventLoop().schedule(this::ask, pauseMillis, TimeUnit.MILLISECONDS));
     }
 }

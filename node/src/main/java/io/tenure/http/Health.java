@@ -63,7 +63,10 @@ final class Health {
     }
 
     /** With its lease: one that was deposed while it stood still has none. */
-    CompletableFuture<Response> leader() {
+    CompletableFuture<Response> leader(Request request) {
+        if (request.parameters().containsKey("exclude")) {
+            throw HttpException.badRequest("/leader has one check only, so it takes no parameter exclude");
+        }
         CompletableFuture<String> check = ofServing(node -> node.status().thenApply(status -> {
             if (status.getRole().equals("LEADER")) {
                 return status.getLeaseLeftMillis() > 0 ? PASSED : "this node leads, but holds no lease";

@@ -1,193 +1,285 @@
 package io.tenure.http;
 
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.CodecException;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpExpectationFailedEvent;
-import io.netty.handler.codec.http.HttpMessage;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.util.concurrent.ScheduledFuture;
-import io.tenure.net.ClientMemory;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.net.Network;
 import io.tenure.net.SparseLog;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of one connection, one after the other; the next is begun when the last answer has left. */
-final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+/**
+ * Serves the requests of one connection, one at a time. The next request is not read before the last response has been sent, so a
+ * pipeline of any depth waits in the socket. Everything but the head of a request and health checks runs in the turns of the HTTP
+ * thread. Confined to that thread.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** Beyond the time-out of any request: the network thread hangs. */
-    private static final int ANSWER_MILLIS_MAX = 2 * Keys.TIMEOUT_MILLIS;
+    /** After the last response, the connection is closed when the client has been silent for this long. */
+    private static final int LINGER_SECONDS = 2;
 
-    private record Waiting(int bodyBytes, Supplier<CompletableFuture<Response>> answer) {}
+    /** What the connections of a port share. */
+    record Port(
+            Network network,
+            Routes routes,
+            Quotas quotas,
+            ConnectionLimit limit,
+            SparseLog sparseLog,
+            int bodyBytesMax) {}
 
-    private final Routes routes;
-    private final ClientMemory.Account memory;
-    private final SparseLog sparseLog;
-    private final int bodyBytesMax;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private ChannelHandlerContext context;
-    private boolean isAnswering;
-
-    /** Of the body that is being read. */
-    private long partBytes;
-
-    /** Of the bodies of requests that are not answered; the aggregator reads on to the end of a body, paused or not. */
-    private long waitingBytes;
-
-    HttpConnection(Routes routes, ClientMemory.Account memory, SparseLog sparseLog, int bodyBytesMax) {
-        this.routes = routes;
-        this.memory = memory;
-        this.sparseLog = sparseLog;
-        this.bodyBytesMax = bodyBytesMax;
+    private enum State {
+        READING_HEAD,
+        READING_BODY,
+        /** It waits for a turn, for memory, for the node, or for the client to read. */
+        WAITING,
+        /** No further request is served, and input is discarded. */
+        ENDING
     }
 
-    /** Goes before this handler: makes requests whole, and has one that is too large refused in its turn. */
-    HttpObjectAggregator aggregator() {
-        return new HttpObjectAggregator(bodyBytesMax) {
-            @Override
-            public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-                int bytes = message instanceof HttpContent part ? part.content().readableBytes() : 0;
-                partBytes = Math.min(bodyBytesMax, partBytes + bytes);
-                count();
-                super.channelRead(ctx, message);
-            }
+    private final Port port;
+    private final SocketChannel channel;
+    private final ConnectionMemory memory;
+    private final Client client;
+    private State state = State.READING_HEAD;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
-            @Override
-            protected Object newContinueResponse(HttpMessage start, int bytesMax, ChannelPipeline pipeline) {
-                boolean isRefused =
-                        HttpUtil.is100ContinueExpected(start) && HttpUtil.getContentLength(start, -1L) > bytesMax;
-                if (!isRefused) {
-                    return super.newContinueResponse(start, bytesMax, pipeline);
-                }
-                pipeline.fireUserEventTriggered(HttpExpectationFailedEvent.INSTANCE);
-                return tooLarge().toNetty();
-            }
+    /** Null between requests. */
+    private RequestReader reader;
 
-            @Override
-            protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-                // The rest is passed over: who still sends would not hear this if the connection were closed.
-                enqueue(0, () -> CompletableFuture.completedFuture(tooLarge()));
-            }
-        };
-    }
+    private boolean isLargeUpload;
+    private boolean hasInputEnded;
 
-    private Response tooLarge() {
-        return Response.error(
-                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                "a value of more than " + bodyBytesMax + " bytes (limits.valueBytesMax)");
+    HttpConnection(Port port, SocketChannel channel) {
+        this.port = port;
+        this.channel = channel;
+        Network network = port.network();
+        memory = new ConnectionMemory(network, network.memory().open(channel, "HTTP"));
+        client = new Client(
+                channel, memory, new NodeCalls(network, port.quotas(), memory), new ResponseWriter(channel, memory));
+        channel.closeFuture().addListener(closed -> {
+            discardInput();
+            memory.close();
+        });
     }
 
     @Override
-    public void handlerAdded(ChannelHandlerContext ctx) {
-        context = ctx;
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        waiting.clear();
-    }
-
-    @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest message) {
-        try {
-            Request request = Request.of(message);
-            enqueue(request.body().size(), () -> routes.answer(request, ctx.channel()));
-        } catch (HttpException e) {
-            enqueue(0, () -> CompletableFuture.completedFuture(e.response().with("connection", "close")));
-        }
-    }
-
-    private void enqueue(int bodyBytes, Supplier<CompletableFuture<Response>> answer) {
-        waiting.add(new Waiting(bodyBytes, answer));
-        waitingBytes += bodyBytes;
-        partBytes = 0;
-        if (isAnswering) {
-            context.channel().config().setAutoRead(false);
-        } else {
-            answerNext();
-        }
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // Whatever is thrown is answered.
-    private void answerNext() {
-        isAnswering = !waiting.isEmpty();
-        if (!isAnswering) {
-            context.channel().config().setAutoRead(true);
+    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf bytes) {
+        if (state == State.ENDING || memory.isClosed()) {
             return;
         }
-        Waiting next = waiting.poll();
-        CompletableFuture<Response> answer =
-                CompletableFuture.completedFuture(next.answer()).thenCompose(Supplier::get);
-        ScheduledFuture<?> limit = context.executor()
-                .schedule(
-                        () -> answer.complete(Response.error(
-                                HttpResponseStatus.GATEWAY_TIMEOUT,
-                                "outcome unknown: the node's network thread does not answer")),
-                        ANSWER_MILLIS_MAX,
-                        TimeUnit.MILLISECONDS);
-        answer.exceptionally(HttpConnection::asResponse)
-                .thenAcceptAsync(
-                        response -> {
-                            limit.cancel(false);
-                            waitingBytes -= next.bodyBytes();
-                            send(response);
-                        },
-                        context.executor());
+        memory.onProgress(bytes.readableBytes());
+        input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(bytes.readableBytes());
+        input.writeBytes(bytes);
+        onInput();
     }
 
-    private static Response asResponse(Throwable thrown) {
-        if (thrown.getCause() instanceof HttpException refused) {
-            return refused.response();
+    private void onInput() {
+        if (state == State.READING_BODY) {
+            state = State.WAITING;
+            port.network().turns().run(() -> run(this::readBody));
         }
-        LOGGER.error("internal error in an HTTP request", thrown);
-        return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
+        run(state == State.READING_HEAD ? this::readHead : () -> {});
     }
 
-    private void send(Response response) {
-        if (response != null) {
-            context.writeAndFlush(response.toNetty())
-                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
-                    .addListener(sent -> answerNext());
-            count();
+    /** Runs a step, then counts the memory and pauses or resumes reading. */
+    private void run(Runnable step) {
+        if (state == State.ENDING || memory.isClosed()) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (HttpException e) {
+            refuse(e.response());
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+        if (!input.isReadable()) {
+            input = Unpooled.EMPTY_BUFFER;
+        }
+        channel.config().setAutoRead(!hasInputEnded && (state != State.WAITING || !input.isReadable()));
+        memory.holdRequest(input.capacity() + (reader == null ? 0 : reader.heldBytes()));
+    }
+
+    private void readHead() {
+        state = State.READING_HEAD;
+        if (reader == null && input.isReadable()) {
+            reader = new RequestReader(port.bodyBytesMax());
+            isLargeUpload = false;
+        }
+        if (reader == null || !reader.readHead(input)) {
+            awaitInput();
+        } else if (!port.limit().admit(channel) && !Routes.isMonitoring(reader.request())) {
+            refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
+        } else if (!awaitsUploadQuota(this::beginBody)) {
+            beginBody();
         }
     }
 
-    private void count() {
-        memory.hold(partBytes + waitingBytes);
+    private void beginBody() {
+        if (reader.expectsContinue()) {
+            channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE))
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+        readBody();
+    }
+
+    private void readBody() {
+        state = State.READING_BODY;
+        if (reader.readBody(input)) {
+            onRequest();
+        } else if (!awaitsUploadQuota(this::readBody)) {
+            awaitInput();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is answered.
+    private boolean awaitsUploadQuota(Runnable next) {
+        long bytes = reader.expectedBodyBytes();
+        if (isLargeUpload || bytes <= Quotas.SMALL_BYTES_MAX) {
+            return false;
+        }
+        isLargeUpload = true;
+        state = State.WAITING;
+        memory.reserve(port.quotas().uploads(), bytes).whenComplete((reservation, thrown) -> {
+            if (thrown == null) {
+                memory.beginTransfer(reservation);
+            }
+            run(thrown == null ? next : () -> refuse(HttpException.responseTo(thrown)));
+        });
+        return true;
+    }
+
+    private void awaitInput() {
+        if (!hasInputEnded) {
+            return;
+        }
+        if (input.isReadable() || (reader != null && reader.hasBegun())) {
+            throw HttpException.badRequest("not done: the connection ended in the middle of a request");
+        }
+        close();
+    }
+
+    private void onRequest() {
+        state = State.WAITING;
+        port.limit().onBusy(channel);
+        if (isLargeUpload) {
+            memory.onUploaded(port.quotas().uploads(), reader.expectedBodyBytes());
+        }
+        if (Routes.isHealthCheck(reader.request())) {
+            answer();
+        } else {
+            port.network().turns().run(() -> run(this::answer));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Whatever is thrown is answered, or closes the connection.
+    private void answer() {
+        Request request = reader.request();
+        boolean isHead = request.method().equals(HttpMethod.HEAD);
+        boolean isHttp10 = request.isHttp10();
+        boolean keepsAlive = request.keepsAlive() && port.limit().admit(channel);
+        CompletableFuture.completedFuture(request)
+                .thenCompose(whole -> port.routes().answer(whole, client))
+                .whenComplete((response, thrown) -> run(() -> {
+                    if (thrown == null && response == null) {
+                        discardInput(); // The connection now belongs to an event stream.
+                    } else {
+                        send(
+                                thrown == null ? response : HttpException.responseTo(thrown),
+                                isHead,
+                                isHttp10,
+                                keepsAlive);
+                    }
+                }));
+    }
+
+    /** Answers a request that was not read to its end. What follows it is never taken for a request. */
+    private void refuse(Response response) {
+        send(response, reader != null && reader.isHeadMethod(), false, false);
+    }
+
+    private void send(Response response, boolean isHead, boolean isHttp10, boolean keepsAlive) {
+        HttpResponse head = response.head();
+        reader = null;
+        if (!keepsAlive) {
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            discardInput();
+        } else if (isHttp10) {
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+        }
+        memory.holdRequest(input.capacity());
+        port.limit().onIdle(channel);
+        client.writer().send(head, isHead ? ByteString.EMPTY : response.body(), keepsAlive ? this::next : this::linger);
+    }
+
+    private void next() {
+        if (input.isReadable()) {
+            port.network().turns().runLater(() -> run(this::readHead));
+        } else {
+            run(this::readHead);
+        }
+    }
+
+    /** Closing a socket with unread input resets it, and the client could lose the response. So the client closes first. */
+    private void linger() {
+        if (hasInputEnded) {
+            close();
+            return;
+        }
+        channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        channel.pipeline().addFirst(new IdleStateHandler(LINGER_SECONDS, 0, 0));
+    }
+
+    private void discardInput() {
+        state = State.ENDING;
+        input = Unpooled.EMPTY_BUFFER;
+        reader = null;
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof IdleStateEvent) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            // A client may close its side after the last request and still expect all responses.
+            hasInputEnded = true;
+            onInput();
+        }
+        if (event instanceof IdleStateEvent || (hasInputEnded && channel.isOutputShutdown())) {
             close();
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException || cause instanceof CodecException) {
-            LOGGER.debug("an HTTP connection from {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
+        if (cause instanceof IOException) {
+            LOGGER.debug("an HTTP connection from {} broke: {}", channel.remoteAddress(), cause.toString());
         } else {
-            sparseLog.warn("closed an HTTP connection from {}", ctx.channel().remoteAddress(), cause);
+            port.sparseLog().warn("closed an HTTP connection from {}", channel.remoteAddress(), cause);
         }
         close();
     }
 
     private void close() {
-        context.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 }

@@ -1,18 +1,24 @@
 package io.tenure.http;
 
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.handoff.Clock;
+import io.tenure.net.ClientMemory;
 import io.tenure.net.ClientServerLimits;
+import io.tenure.net.ClientTurns;
 import io.tenure.net.Listener;
 import io.tenure.net.Network;
 import io.tenure.net.SparseLog;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +26,11 @@ import org.slf4j.LoggerFactory;
 public final class HttpPort {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
 
-    /** Three of the longest keys, each byte escaped. */
-    private static final int LINE_BYTES_MAX = 40 << 10;
+    /** Connections that may be open beyond the limit, for a health check or to be told that the port is full. */
+    public static final int SPARE_CONNECTIONS = 64;
+
+    /** Small, because a connection that has to wait keeps what it has read. */
+    private static final int READ_BYTES_MAX = 8 << 10;
 
     /** Without an answer that has left; longer than Prometheus waits between two scrapes by default. */
     private static final int IDLE_SECONDS_MAX = 90;
@@ -35,8 +44,8 @@ public final class HttpPort {
     /**
      * Makes one that does not listen yet.
      *
-     * @param network its own, not that of the node
-     * @param limits beyond their connections, one more waits to be accepted
+     * @param network its own, from {@link #openNetwork}
+     * @param limits beyond their connections, only monitoring requests are served
      */
     public HttpPort(Network network, Observed observed, ClientServerLimits limits) {
         this.network = network;
@@ -46,29 +55,43 @@ public final class HttpPort {
     }
 
     /**
+     * Starts the event loop for a port. It uses NIO, because Netty's epoll transport reads all input of a half-closed connection
+     * regardless of back-pressure, and then cannot wait for that connection to become writable.
+     */
+    public static Network openNetwork(ThreadFactory threads, Clock clock, Executor resolver, ClientMemory memory) {
+        EventLoop loop = Transport.NIO.newGroup(1, threads).next();
+        return new Network(loop, Transport.NIO, clock, resolver, new ClientTurns(loop, clock), memory);
+    }
+
+    /**
      * Listens.
      *
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
         InetAddress host = bind.resolve().getAddress();
-        Routes routes = new Routes(observed, network.loop(), host != null && host.isLoopbackAddress());
-        listener =
-                Listener.open(network, bind, "HTTP", limits.connectionsMax(), new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        HttpConnection connection = new HttpConnection(
-                                routes, network.memory().open(channel, "HTTP"), sparseLog, limits.valueBytesMax());
-                        channel.pipeline()
-                                .addLast(
-                                        new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
-                                        new HttpServerCodec(
-                                                new HttpDecoderConfig().setMaxInitialLineLength(LINE_BYTES_MAX)),
-                                        new HttpServerKeepAliveHandler(),
-                                        connection.aggregator(),
-                                        connection);
-                    }
-                });
+        HttpConnection.Port port = new HttpConnection.Port(
+                network,
+                new Routes(observed, network, host != null && host.isLoopbackAddress()),
+                new Quotas(network),
+                new ConnectionLimit(network, limits.connectionsMax()),
+                sparseLog,
+                limits.valueBytesMax());
+        int openMax = limits.connectionsMax() + SPARE_CONNECTIONS;
+        listener = Listener.open(network, bind, "HTTP", openMax, new ChannelInitializer<SocketChannel>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                channel.config()
+                        .setAllowHalfClosure(true)
+                        .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+                port.limit().add(channel);
+                channel.pipeline()
+                        .addLast(
+                                new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
+                                new HttpResponseEncoder(),
+                                new HttpConnection(port, channel));
+            }
+        });
     }
 
     /** Stops listening and closes all connections, once. */

@@ -1,7 +1,6 @@
 package io.tenure.http;
 
 import com.google.protobuf.ByteString;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.Result;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,31 +39,25 @@ final class Keys {
 
     private Keys() {}
 
-    static CompletableFuture<Response> get(Serving node, Request request, ByteString key, Executor here) {
+    static CompletableFuture<Response> get(Serving node, Request request, ByteString key, NodeCalls calls) {
         request.allow("raw");
         boolean isRaw = request.flag("raw");
-        return node.forward(forwarder -> forwarder.read(List.of(key), TIMEOUT_MILLIS))
-                .thenApplyAsync(
-                        result -> found(
-                                request,
-                                key,
-                                HttpException.expect(Result.FoundMany.class, result)
-                                        .versions()
-                                        .get(0),
-                                isRaw),
-                        here);
+        Preconditions preconditions = new Preconditions(request);
+        return calls.read(node, forwarder -> forwarder.read(List.of(key), TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.FoundMany.class, result))
+                .thenApply(found -> found(preconditions, key, found.versions().get(0), isRaw));
     }
 
-    private static Response found(Request request, ByteString key, KeyVersion version, boolean isRaw) {
+    private static Response found(Preconditions preconditions, ByteString key, KeyVersion version, boolean isRaw) {
         if (!version.hasValue()) {
             return absent(key);
         }
         long revision = Json.revision(version);
-        if (Preconditions.wantsOther(request, revision)) {
+        if (preconditions.wantsOther(revision)) {
             return notHeld(key, version);
         }
-        if (Preconditions.isKnown(request, revision)) {
-            return tagged(Response.text(HttpResponseStatus.NOT_MODIFIED, ""), revision);
+        if (preconditions.isKnown(revision)) {
+            return tagged(Response.notModified(), revision);
         }
         return tagged(
                 isRaw
@@ -74,35 +66,42 @@ final class Keys {
                 revision);
     }
 
-    static CompletableFuture<Response> put(Serving node, Request request, ByteString key, Executor here) {
+    static CompletableFuture<Response> put(Serving node, Request request, ByteString key, NodeCalls calls) {
         request.allow("ttlMillis");
-        if (request.headers().contains(HttpHeaderNames.CONTENT_RANGE)) {
+        checkBodyIsValue(request);
+        ByteString value = request.body();
+        KeyStep.Builder step =
+                KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value);
+        request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
+        List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
+        if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
+            PlainWrites writes = node.plainWrites();
+            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(key, value))
+                    .thenApply(result -> HttpException.expect(Result.Written.class, result))
+                    .thenApply(done -> written(key, writes.revisionOf(done.index())));
+        }
+        return transact(node, alternatives, step.build(), calls, judged -> written(key, judged.index()));
+    }
+
+    private static void checkBodyIsValue(Request request) {
+        if (request.header("Content-Range").isPresent()) {
             throw HttpException.badRequest(
                     "Content-Range is refused, as the part would replace the value; send all of it");
         }
-        KeyStep.Builder step =
-                KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(request.body());
-        request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
-        List<KeyCondition> conditions = Preconditions.of(request, key);
-        if (conditions.isEmpty()
-                && !step.hasMillisFromNow()
-                && key.isValidUtf8()
-                && request.body().isValidUtf8()) {
-            return node.forward(forwarder -> forwarder.set(key, request.body(), TIMEOUT_MILLIS))
-                    .thenApplyAsync(
-                            result -> written(
-                                    key,
-                                    node.revisionOf(HttpException.expect(Result.Written.class, result)
-                                            .index())),
-                            here);
+        List<String> codings =
+                RequestReader.tokens(request.header("Content-Encoding").orElse(""));
+        if (!codings.stream().allMatch("identity"::equals)) {
+            throw new HttpException(Response.error(
+                            HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                            "Content-Encoding is not supported; leave it out to store the bytes as they are")
+                    .with("accept-encoding", "identity"));
         }
-        return transact(node, conditions, step, here, judged -> written(key, judged.index()));
     }
 
-    static CompletableFuture<Response> delete(Serving node, Request request, ByteString key, Executor here) {
+    static CompletableFuture<Response> delete(Serving node, Request request, ByteString key, NodeCalls calls) {
         request.allow();
-        KeyStep.Builder step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key);
-        return transact(node, Preconditions.of(request, key), step, here, judged -> {
+        KeyStep step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key).build();
+        return transact(node, new Preconditions(request).alternatives(key), step, calls, judged -> {
             if (!judged.reply().getChanged()) {
                 return absent(key);
             }
@@ -115,24 +114,29 @@ final class Keys {
 
     private static CompletableFuture<Response> transact(
             Serving node,
-            List<KeyCondition> conditions,
-            KeyStep.Builder step,
-            Executor here,
+            List<List<KeyCondition>> alternatives,
+            KeyStep step,
+            NodeCalls calls,
             Function<Result.Judged, Response> ifHeld) {
         TransactionRequest transaction = TransactionRequest.newBuilder()
-                .addAllConditions(conditions)
+                .addAllConditions(alternatives.get(0))
                 .addSteps(step)
                 .build();
-        return node.forward(forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
-                .thenApplyAsync(
-                        result -> {
-                            Result.Judged judged = HttpException.expect(Result.Judged.class, result);
-                            TransactionReply reply = judged.reply();
-                            return reply.getHeld()
+        return calls.write(
+                        node,
+                        transaction.getSerializedSize(),
+                        forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
+                .thenCompose(result -> {
+                    Result.Judged judged = HttpException.expect(Result.Judged.class, result);
+                    TransactionReply reply = judged.reply();
+                    if (!reply.getHeld() && alternatives.size() > 1) {
+                        return transact(node, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
+                    }
+                    return CompletableFuture.completedFuture(
+                            reply.getHeld()
                                     ? ifHeld.apply(judged)
-                                    : notHeld(step.getKey(), reply.getForgotten() ? null : reply.getFailedKey());
-                        },
-                        here);
+                                    : notHeld(step.getKey(), reply.getForgotten() ? null : reply.getFailedKey()));
+                });
     }
 
     private static Response written(ByteString key, long revision) {
@@ -161,7 +165,7 @@ final class Keys {
         return revision > 0 ? response.with("etag", "\"" + revision + "\"") : response;
     }
 
-    static CompletableFuture<Response> scan(Serving node, Request request, Executor here) {
+    static CompletableFuture<Response> scan(Serving node, Request request, NodeCalls calls) {
         request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly");
         ScanRequest scan = ScanRequest.newBuilder()
                 .setSpan(request.span())
@@ -172,15 +176,10 @@ final class Keys {
                 .setKeysOnly(request.flag("keysOnly"))
                 .setMode(ReadMode.FOLLOWER)
                 .build();
-        return node.forward(forwarder -> forwarder.readSpan(
-                        ClientRequest.newBuilder().setScan(scan).build(), TIMEOUT_MILLIS))
-                .thenApplyAsync(
-                        result -> page(
-                                request,
-                                scan,
-                                HttpException.expect(Result.Spanned.class, result)
-                                        .reply()),
-                        here);
+        ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
+        return calls.read(node, forwarder -> forwarder.readSpan(read, TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.Spanned.class, result))
+                .thenApply(spanned -> page(request, scan, spanned.reply()));
     }
 
     private static Response page(Request request, ScanRequest asked, ClientReply reply) {

@@ -1,78 +1,123 @@
 package io.tenure.http;
 
 import com.google.protobuf.ByteString;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.util.AsciiString;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.protocol.proto.KeyCondition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** {@code If-Match} and {@code If-None-Match}: a key's revision is its entity tag. */
 final class Preconditions {
-    private static final Pattern TAG = Pattern.compile("(?:W/)?\"(-?[0-9]{1,18})\"|(-?[0-9]{1,18})");
+    /** Each revision of an If-Match costs a transaction. */
+    private static final int ALTERNATIVES_MAX = 16;
 
-    private Preconditions() {}
+    /** No key has this revision once a transaction has run. */
+    private static final long NO_REVISION = -1;
 
-    /** What must hold for a write. */
-    static List<KeyCondition> of(Request request, ByteString key) {
-        List<KeyCondition> conditions = new ArrayList<>();
-        List<Long> oneOf = revisions(request, HttpHeaderNames.IF_MATCH);
-        if (oneOf.size() > 1) {
-            throw HttpException.badRequest("If-Match takes one revision");
+    /** One element of a list: an entity tag, or a revision without quotes. */
+    private static final Pattern TAG =
+            Pattern.compile("[ \t,]*+(?:(W/)?\"([^\"\\x00-\\x20\\x7f]*+)\"|(-?[0-9]{1,18}))[ \t]*+(?:,[ \t,]*+|\\z)");
+
+    private static final Pattern REVISION = Pattern.compile("0|-?[1-9][0-9]{0,17}");
+
+    /** One header. Tags that this port never sends are valid, but match nothing and are left out. */
+    private record Tags(boolean isGiven, boolean isAny, SortedSet<Long> revisions) {
+        boolean matches(long revision) {
+            return isAny || revisions.contains(revision);
         }
-        oneOf.forEach(revision -> conditions.add(on(key).setRevision(revision).build()));
-        revisions(request, HttpHeaderNames.IF_NONE_MATCH)
-                .forEach(revision ->
-                        conditions.add(on(key).setRevisionNot(revision).build()));
-        if (isAny(request, HttpHeaderNames.IF_MATCH)) {
-            conditions.add(on(key).setPresent(true).build());
+    }
+
+    private final Tags ifMatch;
+    private final Tags ifNoneMatch;
+
+    /**
+     * Parses the headers.
+     *
+     * @throws HttpException if one is malformed
+     */
+    Preconditions(Request request) {
+        ifMatch = parse(request, "If-Match", false);
+        ifNoneMatch = parse(request, "If-None-Match", true);
+    }
+
+    /**
+     * The conditions of a write, which is done if one of the lists succeeds. Try them in this order: revisions only grow, so if all
+     * fail, there was a moment at which the key had none of the revisions.
+     */
+    List<List<KeyCondition>> alternatives(ByteString key) {
+        if (ifMatch.revisions().size() > ALTERNATIVES_MAX) {
+            throw HttpException.badRequest("If-Match takes at most " + ALTERNATIVES_MAX + " revisions for a write");
         }
-        if (isAny(request, HttpHeaderNames.IF_NONE_MATCH)) {
-            conditions.add(on(key).setPresent(false).build());
+        List<KeyCondition> common = new ArrayList<>();
+        ifNoneMatch
+                .revisions()
+                .forEach(revision -> common.add(on(key).setRevisionNot(revision).build()));
+        if (ifMatch.isAny()) {
+            common.add(on(key).setPresent(true).build());
         }
-        return conditions;
+        if (ifNoneMatch.isAny()) {
+            common.add(on(key).setPresent(false).build());
+        }
+        if (!ifMatch.isGiven() || ifMatch.isAny()) {
+            return List.of(common);
+        }
+        List<List<KeyCondition>> alternatives = new ArrayList<>();
+        for (long revision : ifMatch.revisions().isEmpty() ? List.of(NO_REVISION) : ifMatch.revisions()) {
+            List<KeyCondition> conditions = new ArrayList<>(common);
+            conditions.add(0, on(key).setRevision(revision).build());
+            alternatives.add(conditions);
+        }
+        return alternatives;
     }
 
     /** Whether a reader wants the key only at another revision than this. */
-    static boolean wantsOther(Request request, long revision) {
-        List<Long> oneOf = revisions(request, HttpHeaderNames.IF_MATCH);
-        return !oneOf.isEmpty() && !oneOf.contains(revision);
+    boolean wantsOther(long revision) {
+        return ifMatch.isGiven() && !ifMatch.matches(revision);
     }
 
     /** Whether a reader has this revision already. */
-    static boolean isKnown(Request request, long revision) {
-        return isAny(request, HttpHeaderNames.IF_NONE_MATCH)
-                || (revision > 0
-                        && revisions(request, HttpHeaderNames.IF_NONE_MATCH).contains(revision));
+    boolean isKnown(long revision) {
+        return ifNoneMatch.isAny() || (revision > 0 && ifNoneMatch.matches(revision));
+    }
+
+    /** What replaces a successful response that has no entity tag; null if the conditions let it through. */
+    Response insteadOfUntagged() {
+        if (ifMatch.isGiven() && !ifMatch.isAny()) {
+            return Response.error(
+                    HttpResponseStatus.PRECONDITION_FAILED, "If-Match cannot succeed here: only /keys/KEY has an ETag");
+        }
+        return ifNoneMatch.isAny() ? Response.notModified() : null;
     }
 
     private static KeyCondition.Builder on(ByteString key) {
         return KeyCondition.newBuilder().setKey(key);
     }
 
-    private static boolean isAny(Request request, AsciiString header) {
-        return request.headers().getAll(header).equals(List.of("*"));
-    }
-
-    private static List<Long> revisions(Request request, AsciiString header) {
-        if (isAny(request, header)) {
-            return List.of();
+    private static Tags parse(Request request, String header, boolean acceptsWeak) {
+        String list = request.header(header).orElse(null);
+        SortedSet<Long> revisions = new TreeSet<>();
+        if (list == null || list.equals("*")) {
+            return new Tags(list != null, list != null, revisions);
         }
-        return request.headers().getAll(header).stream()
-                .flatMap(line -> Stream.of(line.split(",", -1)))
-                .map(tag -> revision(header, tag.strip()))
-                .toList();
-    }
-
-    private static long revision(AsciiString header, String tag) {
-        Matcher found = TAG.matcher(tag);
-        if (!found.matches()) {
-            throw HttpException.badRequest(
-                    header + " is '" + Request.shown(tag) + "'; allowed: * or a revision, as in \"17\"");
-        }
-        return Long.parseLong(found.group(found.group(1) == null ? 2 : 1));
+        Matcher tag = TAG.matcher(list);
+        int offset = 0;
+        do {
+            if (!tag.region(offset, list.length()).lookingAt()) {
+                throw HttpException.badRequest(
+                        header + " is '" + Request.shown(list) + "'; allowed: * or a revision, as in \"17\"");
+            }
+            if (tag.group(3) != null) {
+                revisions.add(Long.parseLong(tag.group(3)));
+            } else if ((acceptsWeak || tag.group(1) == null)
+                    && REVISION.matcher(tag.group(2)).matches()) {
+                revisions.add(Long.parseLong(tag.group(2)));
+            }
+            offset = tag.end();
+        } while (offset < list.length());
+        return new Tags(true, false, revisions);
     }
 }

@@ -1,11 +1,9 @@
 package io.tenure.http;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
@@ -16,37 +14,98 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A request that is whole. Path and parameters are bytes, a letter for each, as keys need not be text. */
+/**
+ * A request. Path and parameters are bytes, one character for each, because keys need not be text.
+ *
+ * @param host the host that the client addressed, without a port; "localhost" if it named none
+ * @param headers those that the routes use, with repeated lines joined by commas
+ */
 record Request(
-        HttpMethod method, String path, Map<String, List<String>> parameters, HttpHeaders headers, ByteString body) {
+        HttpMethod method,
+        String host,
+        String path,
+        Map<String, List<String>> parameters,
+        Map<String, String> headers,
+        boolean isHttp10,
+        boolean keepsAlive,
+        ByteString body) {
+    private static final List<String> USED_HEADERS =
+            List.of("If-Match", "If-None-Match", "Content-Range", "Content-Encoding", "Last-Event-ID");
+    private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?i)https?://([^/?]*+)");
+    private static final Pattern AUTHORITY =
+            Pattern.compile("(\\[[0-9A-Za-z:.%_~-]++]|[0-9A-Za-z._~%!$&'()*+,;=-]*+)(?::[0-9]*+)?");
+
     /**
-     * Copies it.
+     * Parses a head. The body is left empty.
      *
-     * @throws HttpException if it is no good HTTP
+     * @throws HttpException if the target or the host is malformed
      */
-    static Request of(FullHttpRequest request) {
-        if (request.decoderResult().isFailure()) {
-            throw HttpException.badRequest(
-                    "this is the port for HTTP, and the request is none, or its head is too long");
+    static Request of(HttpRequest head) {
+        List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
+        if (hosts.size() > 1) {
+            throw HttpException.badRequest("Host is given " + hosts.size() + " times; once is allowed");
         }
-        String target = request.uri().replaceFirst("^https?://[^/?]*", "");
+        String host = hosts.isEmpty() ? "localhost" : hostOf(hosts.get(0));
+        String target = head.uri();
+        Matcher absolute = ABSOLUTE_TARGET.matcher(target);
+        if (absolute.lookingAt()) {
+            host = hostOf(absolute.group(1));
+            target = (target.startsWith("/", absolute.end()) ? "" : "/") + target.substring(absolute.end());
+        }
+        if (target.chars().anyMatch(letter -> letter == '#' || letter < ' ' || letter == 0x7f)) {
+            throw HttpException.badRequest("the address has a # or a control character; escape it, as in %23");
+        }
         QueryStringDecoder decoder = QueryStringDecoder.builder()
                 .charset(StandardCharsets.ISO_8859_1)
                 .semicolonIsNormalChar(true)
                 .build(target);
+        boolean isHttp10 = head.protocolVersion().minorVersion() == 0;
+        List<String> options =
+                RequestReader.tokens(String.join(",", head.headers().getAll(HttpHeaderNames.CONNECTION)));
+        boolean keepsAlive = !options.contains("close") && (!isHttp10 || options.contains("keep-alive"));
         try {
             return new Request(
-                    request.method(),
+                    head.method(),
+                    host,
                     decoder.path(),
                     decoder.parameters(),
-                    request.headers(),
-                    UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(request.content())));
+                    usedHeaders(head),
+                    isHttp10,
+                    keepsAlive,
+                    ByteString.EMPTY);
         } catch (IllegalArgumentException e) {
             throw HttpException.badRequest(
                     "a % in the address is not followed by two hexadecimal digits; write it as %25");
         }
+    }
+
+    private static String hostOf(String authority) {
+        Matcher found = AUTHORITY.matcher(authority);
+        if (!found.matches()) {
+            throw HttpException.badRequest("the host is '" + shown(authority) + "'; allowed: HOST or HOST:PORT");
+        }
+        return found.group(1);
+    }
+
+    private static Map<String, String> usedHeaders(HttpRequest head) {
+        return USED_HEADERS.stream()
+                .filter(head.headers()::contains)
+                .collect(Collectors.toMap(
+                        name -> name, name -> String.join(", ", head.headers().getAll(name))));
+    }
+
+    Request withBody(ByteString newBody) {
+        return new Request(method, host, path, parameters, headers, isHttp10, keepsAlive, newBody);
+    }
+
+    /** The name is one of {@link #USED_HEADERS}, spelled as it is there. */
+    Optional<String> header(String name) {
+        return Optional.ofNullable(headers.get(name));
     }
 
     static ByteString bytes(String letters) {
@@ -60,19 +119,20 @@ record Request(
     /** A name with a slip in it must not widen a scan, or drop a time to live. */
     void allow(String... names) {
         List<String> allowed = List.of(names);
-        parameters.forEach((name, values) -> {
+        parameters.keySet().forEach(name -> {
             if (!allowed.contains(name)) {
                 throw HttpException.badRequest("no parameter '" + shown(name) + "' here; allowed: "
                         + (allowed.isEmpty() ? "none" : String.join(", ", allowed)));
-            }
-            if (values.size() > 1) {
-                throw HttpException.badRequest(name + " is given " + values.size() + " times; once is allowed");
             }
         });
     }
 
     Optional<String> text(String name) {
-        return Optional.ofNullable(parameters.get(name)).map(values -> values.get(0));
+        List<String> values = parameters.getOrDefault(name, List.of());
+        if (values.size() > 1) {
+            throw HttpException.badRequest(name + " is given " + values.size() + " times; once is allowed");
+        }
+        return values.stream().findFirst();
     }
 
     Optional<ByteString> parameter(String name) {

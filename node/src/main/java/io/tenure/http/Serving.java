@@ -12,9 +12,11 @@ import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The way from the HTTP port's thread into a node that serves. Futures complete on the network thread, if that runs. */
 public final class Serving {
@@ -22,7 +24,11 @@ public final class Serving {
     private final ClientGateway gateway;
     private final Forwarder forwarder;
     private final BooleanSupplier isRejoining;
-    private final LongSupplier switchIndex;
+    private final PlainWrites plainWrites;
+    private final SharedCall<ClientReply> status =
+            new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
+    private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
+            .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true))));
 
     /** Makes it; {@code isRejoining} and the index of the switch of formats are asked on any thread. */
     public Serving(
@@ -35,26 +41,27 @@ public final class Serving {
         this.gateway = gateway;
         this.forwarder = forwarder;
         this.isRejoining = isRejoining;
-        this.switchIndex = switchIndex;
+        plainWrites = new PlainWrites(network, forwarder, switchIndex);
     }
 
     boolean isRejoining() {
         return isRejoining.getAsBoolean();
     }
 
-    /** Of the key that a plain write at this index has set; -1 unless that is known to stand behind the switch of formats. */
-    long revisionOf(long index) {
-        long switched = switchIndex.getAsLong();
-        return switched > 0 && index > switched ? index : -1;
+    PlainWrites plainWrites() {
+        return plainWrites;
     }
 
+    /** Starts a request in the time slice that the network thread has for clients. */
     CompletableFuture<Result> forward(Function<Forwarder, CompletableFuture<Result>> request) {
-        return CompletableFuture.completedFuture(forwarder).thenComposeAsync(request, network.loop());
+        return CompletableFuture.completedFuture(forwarder)
+                .thenComposeAsync(
+                        request,
+                        task -> network.loop().execute(() -> network.turns().run(task)));
     }
 
     CompletableFuture<NodeStatus> status() {
-        return askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
-                .thenApply(ClientReply::getStatus);
+        return status.get().thenApply(ClientReply::getStatus);
     }
 
     /** Whether its own data can be read, however old; not while a snapshot takes their place. */
@@ -64,8 +71,7 @@ public final class Serving {
 
     /** Of this node, and no other. */
     CompletableFuture<ClientReply> readLinearizably() {
-        return askHere(ClientRequest.newBuilder()
-                .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true)));
+        return linearizableRead.get();
     }
 
     private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
@@ -76,5 +82,30 @@ public final class Serving {
             link.endTurn();
         });
         return reply;
+    }
+
+    /**
+     * Health checks must not wait behind other clients, so they bypass the time slice. To keep a thousand of them cheap, those that
+     * arrive together share one call. Confined to the HTTP thread.
+     */
+    private final class SharedCall<T> {
+        private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+        private final Supplier<CompletableFuture<T>> call;
+        private CompletableFuture<T> last;
+        private long beginNanos;
+
+        SharedCall(Supplier<CompletableFuture<T>> call) {
+            this.call = call;
+        }
+
+        CompletableFuture<T> get() {
+            long nowNanos = network.clock().nanoTime();
+            if (last == null || last.isDone() || nowNanos - beginNanos > SHARED_NANOS) {
+                last = call.get();
+                beginNanos = nowNanos;
+            }
+            return last;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tenure.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.tenure.http.HttpPort;
 import io.tenure.net.ClientServerLimits;
 import io.tenure.net.PeerServer;
 import io.tenure.node.settings.Settings;
@@ -29,6 +30,7 @@ final class Descriptors {
         }
         // The other listeners refuse, too, and have this node connect to the members' client ports.
         long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
+        taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
         long most = Math.max(
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
         if (most < wanted && tells) {

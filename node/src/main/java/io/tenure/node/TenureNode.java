@@ -107,7 +107,7 @@ public final class TenureNode implements NodeProcess {
     /** Before the folder is read, which takes a while with much data: who probes meanwhile must not find the node dead. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
-            httpNetwork = Network.open(task -> new Thread(task, "tenure-http"), clock, resolver, clientMemory);
+            httpNetwork = HttpPort.openNetwork(task -> new Thread(task, "tenure-http"), clock, resolver, clientMemory);
             http = new HttpPort(
                     httpNetwork,
                     new Runs(),

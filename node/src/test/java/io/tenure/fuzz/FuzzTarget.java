@@ -5,6 +5,7 @@ import io.tenure.entry.LogLineTarget;
 import io.tenure.folder.MetadataTarget;
 import io.tenure.folder.SnapshotTarget;
 import io.tenure.history.HistoryTarget;
+import io.tenure.http.HttpPortTarget;
 import io.tenure.journal.LogFolderTarget;
 import io.tenure.net.ClientPortTarget;
 import io.tenure.net.HandshakeReplyTarget;
@@ -41,7 +42,9 @@ public enum FuzzTarget {
     /** A line of a recorded history. */
     HISTORY,
     /** Bytes on a connection of a Redis client, up to the plans of its commands. */
-    REDIS_PORT;
+    REDIS_PORT,
+    /** Bytes on a connection of an HTTP client, up to its parsed requests. */
+    HTTP_PORT;
 
     /** The name on command lines and of the corpus file. */
     public String label() {
@@ -63,6 +66,7 @@ public enum FuzzTarget {
             case SETTINGS -> SettingsTarget.run(input);
             case HISTORY -> HistoryTarget.run(input);
             case REDIS_PORT -> RedisPortTarget.run(input);
+            case HTTP_PORT -> HttpPortTarget.run(input);
         }
     }
 

@@ -8,8 +8,6 @@ import io.tenure.client.WriteResult;
 import io.tenure.node.ClusterWithPorts;
 import io.tenure.redis.RespClient;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,9 +45,13 @@ final class HttpPortTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterWithPorts(folder, 3, "limits: {valueBytesMax: 64 KiB}");
-        assertThat(ask("PUT", "/keys/first", "v")).isEqualTo("200 {'key':'first','revision':-1}");
-        // Keys have revisions from here on.
-        cluster.client().delete("first");
+        // Reads never upgrade the format, and the first write does.
+        assertThat(ask("GET", "/keys/first", "")).startsWith("404 ");
+        assertThat(ask("GET", "/keys", "")).startsWith("200 ");
+        assertThat(cluster.log(cluster.leader())).noneMatch(entry -> entry.startsWith("FORMAT"));
+        String written = ask("PUT", "/keys/first", "v");
+        assertThat(written).matches("200 \\{'key':'first','revision':[1-9][0-9]*}");
+        assertThat(ask("GET", "/keys/first", "").replace("'value':'v',", "")).isEqualTo(written);
     }
 
     @AfterAll
@@ -93,10 +95,8 @@ final class HttpPortTest {
     }
 
     private static String raw(String requests) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.httpPort(cluster.follower()))) {
-            socket.setSoTimeout(30_000);
-            socket.getOutputStream().write(requests.getBytes(StandardCharsets.ISO_8859_1));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        try (RawHttp http = new RawHttp(cluster.httpPort(cluster.follower()))) {
+            return http.send(requests).readToEnd();
         }
     }
 
@@ -292,10 +292,14 @@ final class HttpPortTest {
         others.forEach(cluster::stop);
         // The last leader has handed over to it.
         ClusterWithPorts.await("no leader", () -> metric(alone, "tenure_server_has_leader") == 0);
-        try (RespClient redis = new RespClient(cluster.redisPort(alone))) {
+        try (RespClient redis = new RespClient(cluster.redisPort(alone));
+                RawHttp watch = new RawHttp(cluster.httpPort(alone))) {
+            watch.send("GET /watch HTTP/1.1\r\n\r\n");
             redis.send("SET lonely 1\r\n");
             assertThat(send(alone, "PUT", "/keys/lonely", "1").statusCode()).isEqualTo(503);
             assertThat(redis.read()).startsWith("-CLUSTERDOWN no leader");
+            assertThat(watch.readBlock()).startsWith("HTTP/1.1 200 OK");
+            assertThat(watch.readBlock()).startsWith("event: trouble");
             assertThat(redis.call("PING")).isEqualTo("+PONG");
             assertThat(get(alone, "/livez")).isEqualTo("200 ok");
             assertThat(get(alone, "/readyz"))
