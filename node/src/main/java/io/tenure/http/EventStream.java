@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WatchLogic;
+import io.tenure.forward.Forwarder;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * {@code /watch}: changes as server-sent events. The next changes are requested when the last event has been sent, so a slow reader
@@ -124,13 +126,15 @@ final class EventStream {
         // Only while the logic keeps a page does it ask for changes up to an index.
         client.memory()
                 .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
-        client.calls()
-                .read(node.get(), forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS))
-                .thenAccept(this::onResult)
-                .exceptionally(thrown -> {
-                    onFailure(thrown);
-                    return null;
-                });
+        Function<Forwarder, CompletableFuture<Result>> call =
+                forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS);
+        CompletableFuture<Result> result = request.getScan().getLimit() > 0
+                ? client.calls().read(node.get(), call)
+                : client.calls().poll(node.get(), call);
+        result.thenAccept(this::onResult).exceptionally(thrown -> {
+            onFailure(thrown);
+            return null;
+        });
     }
 
     private void onResult(Result result) {

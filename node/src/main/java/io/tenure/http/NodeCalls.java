@@ -9,6 +9,7 @@ import io.tenure.protocol.proto.ClientReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Takes the reads and writes of one connection to the network thread and their results back, within the {@link Quotas}. Futures
@@ -23,6 +24,8 @@ final class NodeCalls {
 
     /** An estimate of the objects around one key of a result. */
     private static final int KEY_BYTES = 160;
+
+    private static final int READ_GUESS_BYTES = 512 << 10;
 
     /** A result on its way. Both result and reservation are null if it was dropped for lack of memory. */
     private record Arrival(Result result, long bytes, Quota.Reservation reservation) {
@@ -45,14 +48,21 @@ final class NodeCalls {
 
     /** Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it does. */
     CompletableFuture<Result> read(Serving node, Function<Forwarder, CompletableFuture<Result>> read) {
-        return read(node, read, quotas.results(0).take(0));
+        return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {
+            CompletableFuture<Result> result = node.forward(read).whenComplete((found, thrown) -> guess.release());
+            return deliver(result, quotas.results(0).take(0), () -> node.forward(read));
+        });
     }
 
-    private CompletableFuture<Result> read(
-            Serving node, Function<Forwarder, CompletableFuture<Result>> read, Quota.Reservation reserved) {
+    /** As {@link #read}, for a watch that may wait for changes and must not hold back other reads meanwhile. */
+    CompletableFuture<Result> poll(Serving node, Function<Forwarder, CompletableFuture<Result>> poll) {
+        return deliver(node.forward(poll), quotas.results(0).take(0), () -> node.forward(poll));
+    }
+
+    private CompletableFuture<Result> deliver(
+            CompletableFuture<Result> read, Quota.Reservation reserved, Supplier<CompletableFuture<Result>> retry) {
         long reservedBytes = reserved.bytes();
-        CompletableFuture<Arrival> arriving = node.forward(read)
-                .whenComplete((result, thrown) -> {
+        CompletableFuture<Arrival> arriving = read.whenComplete((result, thrown) -> {
                     if (thrown != null) {
                         reserved.release();
                     }
@@ -64,7 +74,7 @@ final class NodeCalls {
             }
             // Doubling ends the retries for a result that keeps growing.
             long bytes = Math.max(arrival.bytes(), 2 * reservedBytes);
-            return memory.reserve(quotas.results(bytes), bytes).thenCompose(more -> read(node, read, more));
+            return memory.reserve(quotas.results(bytes), bytes).thenCompose(more -> deliver(retry.get(), more, retry));
         });
     }
 

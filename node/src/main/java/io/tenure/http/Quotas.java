@@ -17,6 +17,7 @@ final class Quotas {
     private final Quota uploads;
     private final Quota smallWrites;
     private final Quota largeWrites;
+    private final Quota reads;
     private final Quota smallResults;
     private final Quota largeResults;
     private final Quota downloads;
@@ -26,6 +27,7 @@ final class Quotas {
         uploads = new Quota(network, budgetBytes / LARGE_SHARE);
         smallWrites = new Quota(network, budgetBytes / SMALL_SHARE);
         largeWrites = new Quota(network, budgetBytes / LARGE_SHARE);
+        reads = new Quota(network, budgetBytes);
         smallResults = new Quota(network, budgetBytes / SMALL_SHARE);
         largeResults = new Quota(network, budgetBytes / LARGE_SHARE);
         downloads = new Quota(network, budgetBytes / LARGE_SHARE);
@@ -39,6 +41,11 @@ final class Quotas {
     /** For writes that have been handed to the network thread. */
     Quota writes(long bytes) {
         return bytes > SMALL_BYTES_MAX ? largeWrites : smallWrites;
+    }
+
+    /** For reads in flight, by a guess at their size. It reserves no real memory, but keeps a burst from timing out in the node. */
+    Quota reads() {
+        return reads;
     }
 
     /** For results that have left the network thread and are not encoded yet. */

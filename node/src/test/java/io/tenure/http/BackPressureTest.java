@@ -79,6 +79,29 @@ final class BackPressureTest {
     }
 
     @Test
+    void aBurstOfReadsReachesTheNodeInPortions() throws Exception {
+        int portion = 64;
+        List<CompletableFuture<Result>> started = new CopyOnWriteArrayList<>();
+        onHttpThread(() -> {
+            List<CompletableFuture<Result>> results = new ArrayList<>();
+            for (int i = 0; i < 2 * portion; i++) {
+                results.add(new NodeCalls(http, quotas, connect()).read(serving, forwarder -> startCall(started)));
+            }
+            return results;
+        });
+        ClusterWithPorts.await("the first reads", () -> started.size() == portion);
+
+        started.get(0).complete(FOUND);
+        ClusterWithPorts.await("one more read", () -> started.size() == portion + 1);
+    }
+
+    private static CompletableFuture<Result> startCall(List<CompletableFuture<Result>> started) {
+        CompletableFuture<Result> call = new CompletableFuture<>();
+        started.add(call);
+        return call;
+    }
+
+    @Test
     void writesWaitForMemoryAndAreNotStartedForClosedConnections() throws Exception {
         List<CompletableFuture<Result>> started = new CopyOnWriteArrayList<>();
         List<ConnectionMemory> connections = new ArrayList<>();
@@ -86,11 +109,8 @@ final class BackPressureTest {
         onHttpThread(() -> {
             for (int i = 0; i < CONNECTIONS; i++) {
                 connections.add(connect());
-                results.add(new NodeCalls(http, quotas, connections.get(i)).write(serving, VALUE_BYTES, forwarder -> {
-                    CompletableFuture<Result> write = new CompletableFuture<>();
-                    started.add(write);
-                    return write;
-                }));
+                results.add(new NodeCalls(http, quotas, connections.get(i))
+                        .write(serving, VALUE_BYTES, forwarder -> startCall(started)));
             }
             connections.subList(0, CONNECTIONS - 1).forEach(ConnectionMemory::close);
             return null;
