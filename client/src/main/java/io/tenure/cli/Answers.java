@@ -56,12 +56,8 @@ final class Answers {
     }
 
     /** Prints a value; and if somebody said how to read, who answered and how old the data were. */
-    static void printRead(PrintWriter out, Format format, String key, ReadResult result, boolean withSource) {
+    static void printReadAsJson(PrintWriter out, String key, ReadResult result, boolean withSource) {
         String value = result.value().orElse(null);
-        if (format == Format.TEXT) {
-            out.println(value == null ? "" : value);
-            return;
-        }
         printJson(out, json -> {
             json.writeStringField("key", key);
             json.writeBooleanField("found", value != null);

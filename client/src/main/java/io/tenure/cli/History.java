@@ -12,6 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class History {
     private static final String NAME = ".kv_history";
 
+    /** The line editor reads the whole file at the start. */
+    static final int BYTES_MAX = 16 << 20;
+
     private History() {}
 
     /** The file in this folder, which is made if need be; null if there is no such folder. */
@@ -21,6 +24,12 @@ final class History {
             return null; // A user without a home, as in many containers.
         }
         create(file);
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(file + " is not a regular file");
+        }
+        if (Files.size(file) > BYTES_MAX) {
+            throw new IOException(file + " is larger than " + BYTES_MAX + " bytes; shorten or delete it");
+        }
         PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
         if (view != null) {
             view.setPermissions(PosixFilePermissions.fromString("rw-------"));

@@ -9,6 +9,7 @@ import io.tenure.client.WriteResult;
 import io.tenure.protocol.OneLine;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,20 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
                 out.println(line(typed.named.get(i), result.steps().get(i)));
             }
         }
+    }
+
+    /** Prints the only value of a command, so its line breaks need no escapes. */
+    void printAlone(String key, Versioned found) {
+        if (format == Format.JSON) {
+            print(key, found);
+        } else {
+            out.println(text(key, found.bytes().orElse(new byte[0])));
+        }
+    }
+
+    /** Prints JSON that has the value in Base64 even if it is text. */
+    void printRawJson(String key, Versioned found) {
+        Answers.printJson(out, json -> write(json, key, found, true));
     }
 
     void print(String key, Versioned found) {
@@ -74,7 +89,20 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
     }
 
     private String line(String key, Versioned found) {
-        byte[] bytes = found.bytes().orElse(new byte[0]);
+        return oneLine(key, text(key, found.bytes().orElse(new byte[0])));
+    }
+
+    /** Escapes a value that has control characters, so that a script does not take a part of it for the next result. */
+    String oneLine(String key, String value) {
+        if (value.chars().noneMatch(Character::isISOControl)) {
+            return value;
+        }
+        err.println(
+                "kv: the value of " + quote(key) + " has control characters, and is printed with escapes such as \\n");
+        return spelling.field(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String text(String key, byte[] bytes) {
         Optional<String> printed = spelling.printed(bytes);
         if (printed.isEmpty()) {
             err.println("kv: the value of " + quote(key) + " is not UTF-8, and is printed as hex digits");
@@ -151,11 +179,15 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
     }
 
     private void write(JsonGenerator json, String key, Versioned found) throws IOException {
+        write(json, key, found, false);
+    }
+
+    private void write(JsonGenerator json, String key, Versioned found, boolean isRaw) throws IOException {
         Optional<String> printed = found.bytes().flatMap(spelling::printed);
         json.writeStringField("key", key);
         json.writeBooleanField("found", found.isPresent());
         json.writeStringField("value", printed.orElse(null));
-        if (found.isPresent() && printed.isEmpty()) {
+        if (found.isPresent() && (isRaw || printed.isEmpty())) {
             json.writeBinaryField("valueBase64", found.bytes().orElseThrow());
         }
         if (found.revision() != Versioned.NO_REVISION) {

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -177,8 +178,14 @@ public final class Kv implements Callable<Integer> {
         while (command.hasSubcommand()) {
             command = command.subcommand();
         }
-        if (command.isUsageHelpRequested() && !command.matchedPositionals().isEmpty()) {
+        boolean asksForHelp = parsed.isUsageHelpRequested() || command.isUsageHelpRequested();
+        if (asksForHelp && !command.matchedPositionals().isEmpty()) {
             return Complaints.helpBesideText(command.commandSpec().commandLine());
+        }
+        if (parsed.isVersionHelpRequested() && parsed.hasSubcommand()) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "--version cannot be combined with a command; nothing was done");
         }
         return new RunLast().execute(parsed);
     }
@@ -226,6 +233,11 @@ public final class Kv implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine().getSubcommands().get("set"),
                     value == null ? "a VALUE is missing, or --file FILE" : "VALUE and --file FILE exclude each other");
+        }
+        if (isRaw && file == null) {
+            throw new ParameterException(
+                    spec.commandLine().getSubcommands().get("set"),
+                    "--raw applies only to --file FILE; to type a value of any bytes, use --hex");
         }
         if (isInShell() && ValueFile.STANDARD_INPUT.equals(file)) {
             throw new IOException("the shell reads commands from standard input; name a file");
@@ -403,7 +415,10 @@ public final class Kv implements Callable<Integer> {
         return new KeyAnswers(out, spec.commandLine().getErr(), format, spelling);
     }
 
-    @Command(name = "mget", description = "Prints the values of up to 1000 keys, all of one moment, a line for each.")
+    @Command(
+            name = "mget",
+            description = "Prints the values of up to 1000 keys, all of one moment, a line for each.",
+            footer = "%nA value that has control characters is printed with escapes, as with scan.")
     int getMany(
             @Parameters(paramLabel = "KEY", arity = "1..*") List<String> keys,
             @Option(
@@ -451,7 +466,10 @@ public final class Kv implements Callable<Integer> {
                             description = "Print the revision in a line before the value; 0 if the key is absent."
                                     + " Like the first delete or condition, this ends the way back to release 0.1.0.")
                     boolean withRevision,
-            @Option(names = "--raw", description = "Print the bytes of the value as they are, and no line end.")
+            @Option(
+                            names = "--raw",
+                            description =
+                                    "Print the bytes of the value as they are, and no line end. With -o json, add valueBase64.")
                     boolean isRaw,
             @Mixin Spelling spelling)
             throws IOException {
@@ -468,8 +486,23 @@ public final class Kv implements Callable<Integer> {
             getBytes(key, readOptions(mode, maxStaleness), withRevision, isRaw, spelling);
             return DONE;
         }
-        ReadResult result = client().read(key, readOptions(mode, maxStaleness));
-        Answers.printRead(out, format, key, result, mode != null || bounded);
+        ReadResult result;
+        try {
+            result = client().read(key, readOptions(mode, maxStaleness));
+        } catch (InvalidRequestException e) {
+            if (format == Format.TEXT) {
+                throw e;
+            }
+            // The value may not be text. If the request is wrong for another reason, this read is refused too.
+            getBytes(key, readOptions(mode, maxStaleness), false, false, spelling);
+            return DONE;
+        }
+        if (format == Format.TEXT) {
+            String value = result.value().orElse("");
+            out.println(isInShell() ? answers(spelling).oneLine(key, value) : value);
+        } else {
+            Answers.printReadAsJson(out, key, result, mode != null || bounded);
+        }
         if (bounded && format == Format.TEXT) {
             // Beside the value, so that scripts get nothing else on standard output.
             result.age()
@@ -497,8 +530,12 @@ public final class Kv implements Callable<Integer> {
         }
         if (isRaw && format == Format.TEXT) {
             found.bytes().ifPresent(out.stream()::writeBytes);
-        } else {
+        } else if (isRaw) {
+            answers(spelling).printRawJson(key, found);
+        } else if (isInShell()) {
             answers(spelling).print(key, found);
+        } else {
+            answers(spelling).printAlone(key, found);
         }
     }
 

@@ -31,7 +31,7 @@ final class ScanCommand implements Callable<Integer> {
     private Spelling spelling;
 
     @Option(names = "--limit", paramLabel = "N", description = "No more than so many (default: all).")
-    private long limit = Long.MAX_VALUE;
+    private Long limit;
 
     @Option(names = "--reverse", description = "The last key first.")
     private boolean isReverse;
@@ -50,8 +50,12 @@ final class ScanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (limit < 1) {
+        if (limit != null && limit < 1) {
             throw new IOException("--limit is " + limit + "; it must be at least 1");
+        }
+        if (isCount && (limit != null || isReverse || isKeysOnly)) {
+            throw new IOException(
+                    "--count counts all keys of the range; it cannot be combined with --limit, --reverse or --keys-only");
         }
         Scan scan = Scan.of(keys.range(spelling)).withReadOptions(kv.readOptions(mode, maxStaleness));
         if (isCount) {
@@ -60,7 +64,7 @@ final class ScanCommand implements Callable<Integer> {
         }
         scan = isReverse ? scan.reversed() : scan;
         Optional<Scan> next = Optional.of(isKeysOnly ? scan.keysOnly() : scan);
-        long left = limit;
+        long left = limit == null ? Long.MAX_VALUE : limit;
         while (left > 0 && next.isPresent() && kv.out().failure().isEmpty()) {
             Page page = kv.client().scan(next.get().withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)));
             page.entries().forEach(this::print);

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.command.CommandOutput;
 import io.tenure.command.TypedText;
+import io.tenure.protocol.Limits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,6 +47,9 @@ final class Shell {
 
     /** What a JVM makes of bytes that are no character. */
     private static final char LOST = '\uFFFD';
+
+    /** The largest value that nodes can be set to accept, in hex digits, and the rest of its command. */
+    static final int LINE_BYTES_MAX = 2 * Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 
     private static final String COMMENT = "#";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -136,7 +140,7 @@ final class Shell {
         int number = 0;
         boolean goesOn = true;
         while (goesOn) {
-            byte[] bytes = readLine(buffered);
+            byte[] bytes = readLine(buffered, number + 1);
             if (bytes == null) {
                 return;
             }
@@ -152,13 +156,17 @@ final class Shell {
     }
 
     /** A line without its end; null after the last. */
-    private static byte[] readLine(InputStream in) throws IOException {
+    private static byte[] readLine(InputStream in, int number) throws IOException {
         int next = in.read();
         if (next < 0) {
             return null;
         }
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (next >= 0 && next != '\n') {
+            if (line.size() == LINE_BYTES_MAX) {
+                // The line may never end, so the shell does not look for the next one.
+                throw new IOException("line " + number + " is longer than " + LINE_BYTES_MAX + " bytes");
+            }
             line.write(next);
             next = in.read();
         }
@@ -182,6 +190,9 @@ final class Shell {
         }
         String command = words.get(0);
         if (command.equals("exit") || command.equals("quit")) {
+            if (words.size() > 1) {
+                refuse(command + " takes no arguments; the exit code is that of the first line that failed");
+            }
             return false;
         }
         if (words.equals(List.of("help"))) {

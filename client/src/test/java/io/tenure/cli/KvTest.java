@@ -77,6 +77,15 @@ class KvTest {
         assertThat(err.toString()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"scan --count --limit 1", "scan --count --reverse", "scan --count --keys-only", "-h set a 1"})
+    void optionsThatWouldHaveNoEffectAreRefused(String words) {
+        assertThat(kv(words.split(" "))).isEqualTo(1);
+        assertThat(err.toString()).containsAnyOf("cannot be combined", "nothing was done");
+        assertThat(out.toString()).isEmpty();
+    }
+
     @Test
     void aSessionGoesOnFromCommandToCommand() {
         List<Long> asked = new CopyOnWriteArrayList<>();
@@ -297,6 +306,8 @@ class KvTest {
                 "get|kv: Missing required parameter: 'KEY'",
                 "get a --read dirty|kv: Invalid value for option '--read': expected one of [LEASE, QUORUM, FOLLOWER, SESSION, BOUNDED]"
                         + " (case-insensitive) but was 'dirty'",
+                "set a 1 --raw|kv: --raw applies only to --file FILE; to type a value of any bytes, use --hex",
+                "-V set a 1|kv: --version cannot be combined with a command; nothing was done",
                 "get a --since 5|kv: --since is an index of the log, and goes with --read session",
                 "get a -o xml|kv: Invalid value for option '--output': expected one of [TEXT, JSON]"
                         + " (case-insensitive) but was 'xml'",

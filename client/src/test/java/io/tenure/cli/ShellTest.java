@@ -1,9 +1,11 @@
 package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.tenure.client.FakeCluster;
+import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +44,34 @@ class ShellTest {
 
     private List<String> printed() {
         return out.toString().lines().toList();
+    }
+
+    @Test
+    void aValueWithLineBreaksStaysOneLine() {
+        try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+            client.set("a", "1\n2");
+        }
+        assertThat(run("get a\nexit 0\nget a\n".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(1);
+        assertThat(printed()).containsExactly("1\\n2");
+        assertThat(err.toString()).contains("printed with escapes", "exit takes no arguments");
+    }
+
+    @Test
+    void aLineThatIsTooLongEndsTheScript() {
+        byte[] script = Arrays.copyOf("set a 1\n".getBytes(StandardCharsets.UTF_8), Shell.LINE_BYTES_MAX + 100);
+        assertThat(run(script)).isEqualTo(1);
+        assertThat(printed()).containsExactly("OK");
+        assertThat(err).hasToString("kv: the input failed: line 2 is longer than 16916480 bytes\n");
+    }
+
+    @Test
+    void aHistoryThatIsHugeOrNotARegularFileIsNotRead(@TempDir Path home) throws IOException {
+        Path file = Files.write(home.resolve(".kv_history"), new byte[History.BYTES_MAX + 1]);
+        assertThatThrownBy(() -> History.in(home.toString())).hasMessageContaining("is larger than");
+        Files.delete(file);
+        Files.createDirectory(file);
+        assertThatThrownBy(() -> History.in(home.toString())).hasMessageContaining("is not a regular file");
     }
 
     @Test

@@ -221,6 +221,43 @@ final class RangesTest {
     }
 
     @Test
+    void mgetAndTxnPrintOneLineForEachValue() throws IOException {
+        start("");
+        client.set("lines", "1\r\n2\\");
+        client.set("path", "c:\\new");
+        String expected = """
+                0 kv: the value of 'lines' has control characters, and is printed with escapes such as \\n
+                1\\r\\n2\\\\
+                c:\\new
+                """;
+        assertThat(kv("mget", "lines", "path")).isEqualTo(expected);
+        assertThat(kv("txn", "get", "lines", "get", "path")).isEqualTo(expected);
+        assertThat(kv("get", "lines")).isEqualTo("0 1\r\n2\\\n");
+        assertThat(kv("get", "lines", "--revision")).endsWith("\n1\r\n2\\\n");
+    }
+
+    @Test
+    void everyJsonOutputCarriesABinaryValue() throws IOException {
+        start("");
+        client.setBytes(new byte[] {'k'}, new byte[] {-1});
+        for (String command : List.of(
+                "get k",
+                "get k --read quorum",
+                "get k --max-staleness 1s",
+                "get k --revision",
+                "get k --raw",
+                "mget k",
+                "txn get k",
+                "set k v --if-absent",
+                "scan",
+                "watch --list --changes 1")) {
+            assertThat(kv((command + " -o json").split(" "))).as(command).contains("\"valueBase64\":\"/w==\"");
+        }
+        client.set("k", "v");
+        assertThat(kv("get", "k", "--raw", "-o", "json")).contains("\"value\":\"v\",\"valueBase64\":\"dg==\"");
+    }
+
+    @Test
     void theCommandsPrintALineForEachKeyWhateverItHolds() throws IOException {
         start("");
         String before = client.watch(KeyRange.all()).position().toString();
