@@ -40,7 +40,7 @@ public final class FolderWalk {
     /** Of the files that a node can do without, those that are not as they were written. */
     public List<String> damagedNotes() throws IOException {
         List<String> damaged = new ArrayList<>();
-        for (String name : List.of(LogFolder.FORMATS, LogFolder.TIME)) {
+        for (String name : List.of(LogFolder.MEMBERS, LogFolder.FORMATS, LogFolder.TIME)) {
             NoteFile note = new NoteFile(disk, folder.path(), name);
             if (note.isDamaged()) {
                 damaged.add(note.path());

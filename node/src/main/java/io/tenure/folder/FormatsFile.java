@@ -53,6 +53,10 @@ public final class FormatsFile {
         return noted;
     }
 
+    NoteFile file() {
+        return file;
+    }
+
     /** Replaces it, durably. */
     public void write(Map<Integer, Integer> allowed) throws IOException {
         StringBuilder lines = new StringBuilder();

@@ -33,6 +33,7 @@ public final class MembersFile {
     private final Disk disk;
     private final String folder;
     private final int self;
+    private final NoteFile file;
 
     /**
      * What the file says.
@@ -46,6 +47,7 @@ public final class MembersFile {
         this.disk = disk;
         this.folder = folder;
         this.self = self;
+        this.file = new NoteFile(disk, folder, LogFolder.MEMBERS);
     }
 
     /**
@@ -146,8 +148,8 @@ public final class MembersFile {
     }
 
     private long size(String path) throws IOException {
-        try (DiskFile file = disk.openForReading(path)) {
-            return file.size();
+        try (DiskFile opened = disk.openForReading(path)) {
+            return opened.size();
         }
     }
 
@@ -196,7 +198,7 @@ public final class MembersFile {
         if (!disk.exists(path)) {
             return null;
         }
-        String text = new NoteFile(disk, folder, LogFolder.MEMBERS).read();
+        String text = file.read();
         if (text == null) {
             LOGGER.warn("Damaged: {}: it is made anew from the settings. The disk may be failing", path);
             return null;
@@ -220,6 +222,10 @@ public final class MembersFile {
                 + words(noted.members)
                 + '\n'
                 + (noted.empty.isEmpty() ? "" : EMPTY + ' ' + words(noted.empty) + '\n');
-        new NoteFile(disk, folder, LogFolder.MEMBERS).write(lines);
+        file.write(lines);
+    }
+
+    NoteFile file() {
+        return file;
     }
 }

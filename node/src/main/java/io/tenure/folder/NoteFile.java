@@ -8,11 +8,37 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/** A few lines and their checksum in a node's folder, which are replaced as a whole. */
-record NoteFile(Disk disk, String folder, String name) {
+/**
+ * A few lines and their checksum in a data directory, which are replaced as a whole. It keeps the lines in memory, so that a corrupt
+ * file can be written again. One thread at a time, except for {@link #verify}.
+ */
+final class NoteFile {
     private static final String CHECKSUM = "checksum ";
     private static final String TEMPORARY = ".tmp";
     private static final int BYTES_MAX = 4096;
+
+    private final Disk disk;
+    private final String folder;
+    private final String name;
+
+    /** The lines that were last read or written; null if there should be no file. */
+    private volatile String expected;
+
+    private volatile boolean needsRepair;
+
+    NoteFile(Disk disk, String folder, String name) {
+        this.disk = disk;
+        this.folder = folder;
+        this.name = name;
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    String folder() {
+        return folder;
+    }
 
     String path() {
         return folder + '/' + name;
@@ -20,6 +46,12 @@ record NoteFile(Disk disk, String folder, String name) {
 
     /** The lines of a file that exists; null if it is damaged. */
     String read() throws IOException {
+        String lines = linesOnDisk();
+        expected = lines;
+        return lines;
+    }
+
+    private String linesOnDisk() throws IOException {
         String text;
         try (DiskFile file = disk.openForReading(path())) {
             ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
@@ -34,7 +66,57 @@ record NoteFile(Disk disk, String folder, String name) {
 
     /** Whether it is there, and not as it was written. */
     boolean isDamaged() throws IOException {
-        return disk.exists(path()) && read() == null;
+        return disk.exists(path()) && linesOnDisk() == null;
+    }
+
+    /**
+     * Returns what is wrong with the file, or null, and marks a bad file for {@link #repair}. Any thread may call it: a write replaces
+     * the file by a rename, so a reader sees the old or the new one whole.
+     */
+    String verify() {
+        String problem = problem();
+        if (problem != null) {
+            needsRepair = true;
+        }
+        return problem;
+    }
+
+    private String problem() {
+        boolean wasExpected = expected != null;
+        String problem;
+        try {
+            if (disk.exists(path())) {
+                return linesOnDisk() == null ? "its checksum is wrong" : null;
+            }
+            problem = "it is missing";
+        } catch (IOException e) {
+            problem = "it can't be read: " + JournalException.describe(e);
+        }
+        // The writer may have created or deleted the file meanwhile.
+        return wasExpected && expected != null ? problem : null;
+    }
+
+    /** If {@link #verify} found a problem, writes the file again from memory, or deletes it if there should be none. */
+    void repair() throws IOException {
+        if (!needsRepair) {
+            return;
+        }
+        needsRepair = false;
+        String lines = expected;
+        if (lines == null) {
+            delete();
+        } else {
+            write(lines);
+        }
+    }
+
+    /** Deletes the file durably, if it is there. */
+    void delete() throws IOException {
+        expected = null;
+        if (disk.exists(path())) {
+            disk.delete(path());
+            disk.forceFolder(folder);
+        }
     }
 
     /** Puts it in its place whole, and durably. */
@@ -44,6 +126,7 @@ record NoteFile(Disk disk, String folder, String name) {
             file.force();
         }
         disk.rename(path() + TEMPORARY, path());
+        expected = lines;
         disk.forceFolder(folder);
     }
 

@@ -78,9 +78,10 @@ public final class TimeFile {
 
     /** Durably, if it is there. */
     public void delete() throws IOException {
-        if (file.disk().exists(file.path())) {
-            file.disk().delete(file.path());
-            file.disk().forceFolder(file.folder());
-        }
+        file.delete();
+    }
+
+    NoteFile file() {
+        return file;
     }
 }

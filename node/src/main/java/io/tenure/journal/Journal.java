@@ -10,6 +10,7 @@ import io.tenure.folder.LogFolder;
 import io.tenure.folder.LogStart;
 import io.tenure.folder.Metadata;
 import io.tenure.folder.MetadataFiles;
+import io.tenure.folder.NoteFiles;
 import io.tenure.folder.TimeFile;
 import io.tenure.handoff.ReceivedSnapshot;
 import io.tenure.peer.KnownPeer;
@@ -167,6 +168,14 @@ public final class Journal implements AutoCloseable {
     /** Writes both copies of the metadata anew: somebody found one of them rotten. */
     public void mendMetadata() {
         noteIfRoom("write metadata", () -> metadataFiles.write(metadata));
+    }
+
+    /** Repairs what the scrub found in {@code notes}. If the disk is full, the next pass finds it again. */
+    void repairNotes(NoteFiles notes) {
+        noteIfRoom("repair members.txt, formats.txt or time.txt", () -> {
+            notes.repair();
+            return metadata;
+        });
     }
 
     /** Whether {@code logs.idx} holds records that are not forced. */

@@ -1,6 +1,7 @@
 package io.tenure.journal;
 
 import io.tenure.folder.FormatsFile;
+import io.tenure.folder.NoteFiles;
 import io.tenure.folder.TimeFile;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.HistoryFeed;
@@ -21,6 +22,7 @@ import io.tenure.raft.TimeReading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -76,6 +78,7 @@ public final class LogAgent implements Stage {
 
     private final List<Persist> group = new ArrayList<>();
     private volatile boolean metadataIsBad;
+    private final AtomicReference<NoteFiles> corruptNotes = new AtomicReference<>();
 
     /** Up to here the files hold what is committed, and nothing that is yet to be replaced. */
     private long settledIndex;
@@ -152,6 +155,11 @@ public final class LogAgent implements Stage {
         metadataIsBad = true;
     }
 
+    /** Repairs in the next turn what the scrub found in {@code notes}. Any thread may call it. */
+    public void repairNotes(NoteFiles notes) {
+        corruptNotes.set(notes);
+    }
+
     @Override
     public String roleName() {
         return "journal";
@@ -174,16 +182,23 @@ public final class LogAgent implements Stage {
         // Even while a group waits for room: compaction makes some.
         read += snapshots.adopt(space.isShort());
         snapshots.dropNeedless();
-        if (metadataIsBad) {
-            metadataIsBad = false;
-            journal.mendMetadata();
-        }
+        repairSmallFiles();
         notePeers();
         // If a group waited for room, more may wait behind it.
         boolean allTaken = !waited && taken < TURN_COUNT_MAX && group.isEmpty();
         settledIndex = Math.max(settledIndex, allTaken ? Math.min(commit, journal.lastIndex()) : journal.notedCommit());
         readHistory();
         return taken + read + workInBackground(allTaken ? commit : 0);
+    }
+
+    private void repairSmallFiles() {
+        if (metadataIsBad) {
+            metadataIsBad = false;
+            journal.mendMetadata();
+        }
+        if (corruptNotes.get() != null) {
+            journal.repairNotes(corruptNotes.getAndSet(null));
+        }
     }
 
     private void readHistory() {

@@ -5,9 +5,7 @@ import io.tenure.disk.ForwardingDisk;
 import io.tenure.entry.Format;
 import io.tenure.entry.KeyHash;
 import io.tenure.entry.LineEncoder;
-import io.tenure.folder.FormatsFile;
-import io.tenure.folder.MembersFile;
-import io.tenure.folder.TimeFile;
+import io.tenure.folder.NoteFiles;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Bell;
@@ -92,9 +90,8 @@ final class NodeAssembly {
     private final Bell scrubBell = new Bell();
 
     private final NodeIdentity identity;
-    private final FormatsFile formatsFile;
+    private final NoteFiles notes;
     private final MemberFormats formats;
-    private final TimeFile timeFile;
     private final TimeNote time;
     private final HistoryFeed history;
     private final StateMachine store;
@@ -123,10 +120,10 @@ final class NodeAssembly {
      */
     NodeAssembly(Settings settings, Seams seams) {
         SettingsLimits limits = settings.limits();
-        SortedSet<Integer> emptyMembers = new MembersFile(seams.disk(), settings.nodeFolder(), settings.nodeId())
-                .hold(settings.memberIds(), settings.source().fileName());
-        formatsFile = new FormatsFile(seams.disk(), settings.nodeFolder());
-        formats = new MemberFormats(settings.formatMax(), formatsFile.read(), logBell);
+        notes = NoteFiles.of(seams.disk(), settings.nodeFolder(), settings.nodeId());
+        SortedSet<Integer> emptyMembers =
+                notes.members().hold(settings.memberIds(), settings.source().fileName());
+        formats = new MemberFormats(settings.formatMax(), notes.formats().read(), logBell);
         store = new StateMachine(seams.memory());
         dump = dump(settings, seams);
         history = new HistoryFeed(
@@ -142,8 +139,7 @@ final class NodeAssembly {
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
 
         commitIndex.set(recovery.commitIndex());
-        timeFile = new TimeFile(seams.disk(), settings.nodeFolder());
-        time = new TimeNote(timeFile.read(replay.time(recovery.log().last().term())), logBell);
+        time = new TimeNote(notes.time().read(replay.time(recovery.log().last().term())), logBell);
         identity = identity(settings, recovery, seams.random().nextLong(1, Long.MAX_VALUE));
         AtomicReference<List<KnownPeer>> knownPeers = new AtomicReference<>(recovery.peers());
         AtomicReference<List<KnownPeer>> notedPeers = new AtomicReference<>(recovery.peers());
@@ -258,7 +254,7 @@ final class NodeAssembly {
                 repairs,
                 answer -> seams.afterDisk().accept(() -> repairs.answer(answer)),
                 formats,
-                formatsFile);
+                notes.formats());
     }
 
     private void remember(AtomicReference<List<KnownPeer>> known, List<KnownPeer> peers) {
@@ -303,7 +299,7 @@ final class NodeAssembly {
                 snapshots,
                 peers,
                 new LogAgent.KeySeams(
-                        time, timeFile, history, read -> seams.afterDisk().accept(() -> history.answer(read))),
+                        time, notes.time(), history, read -> seams.afterDisk().accept(() -> history.answer(read))),
                 new DiskWatch(
                         seams.disk(),
                         settings.nodeFolder(),
@@ -339,7 +335,18 @@ final class NodeAssembly {
 
     private ScrubStage scrubStage(Settings settings, Seams seams) {
         Scrub scrub = new Scrub(seams.disk(), settings.nodeFolder(), this::mendMetadata);
-        return new ScrubStage(scrub, seams.clock(), settings.scrub());
+        return new ScrubStage(scrub, this::verifyNotes, seams.clock(), settings.scrub());
+    }
+
+    private void verifyNotes() {
+        List<String> problems = notes.verify();
+        if (!problems.isEmpty()) {
+            LOGGER.warn(
+                    "Damaged: {}. The node repairs it from memory. The disk may be failing",
+                    String.join("; ", problems));
+            logAgent.repairNotes(notes);
+            logBell.ring();
+        }
     }
 
     /** What a copy says is in the journal's memory, too. */

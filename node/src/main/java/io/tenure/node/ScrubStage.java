@@ -24,6 +24,7 @@ final class ScrubStage implements Stage {
     private static final long TELL_AGAIN_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Scrub scrub;
+    private final Runnable verifyNotes;
     private final Clock clock;
     private final SettingsScrub settings;
     private final AtomicLong passes = new AtomicLong();
@@ -34,7 +35,9 @@ final class ScrubStage implements Stage {
     private long toldNanos;
 
     /** Makes the stage; the first pass is due after the usual time, as the node has just read everything. */
-    ScrubStage(Scrub scrub, Clock clock, SettingsScrub settings) {
+    /** Each pass begins with {@code verifyNotes}, for the small files that {@code scrub} does not read. */
+    ScrubStage(Scrub scrub, Runnable verifyNotes, Clock clock, SettingsScrub settings) {
+        this.verifyNotes = verifyNotes;
         this.scrub = scrub;
         this.clock = clock;
         this.settings = settings;
@@ -65,6 +68,7 @@ final class ScrubStage implements Stage {
         if (!underway) {
             underway = true;
             beginNanos = now;
+            verifyNotes.run();
         }
         if (scrub.step(STEP_BYTES)) {
             endPass(clock.nanoTime());

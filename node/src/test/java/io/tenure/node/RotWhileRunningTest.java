@@ -87,6 +87,26 @@ class RotWhileRunningTest {
         }
     }
 
+    @Test
+    void theSmallFilesAreRepairedWithoutARestart() throws Exception {
+        start(2, Settings.Threading.SHARED);
+        awaitFile(0, "formats.txt");
+        for (String name : List.of("members.txt", "formats.txt")) {
+            Path file = pathOf(0, name);
+            String good = Files.readString(file);
+            flip(file, 0);
+            await(name + " is repaired", () -> Files.readString(file), good::equals);
+        }
+        assertThat(boots(0)).isOne();
+
+        running.values().forEach(TenureNode::close);
+        running.clear();
+        flip(pathOf(0, "members.txt"), 0);
+        assertThat(problems(0))
+                .as("what the verify command reports")
+                .anyMatch(problem -> problem.file().endsWith("members.txt") && problem.isMendedAtStart());
+    }
+
     /** Nobody has a good copy: the node stops, having changed nothing, and says what is wrong and where. */
     @Test
     void anOnlyMemberStopsInsteadOfServingWhatIsDamaged() throws Exception {

@@ -21,7 +21,7 @@ final class ScrubStageTest {
     void aPassThatCouldJudgeNothingIsNotCounted() {
         SettingsScrub settings = new SettingsScrub(1_000, 1 << 20);
         Scrub scrub = new Scrub(new FileDisk(), folder.toString(), problems -> {});
-        ScrubStage stage = new ScrubStage(scrub, () -> nowNanos, settings);
+        ScrubStage stage = new ScrubStage(scrub, () -> {}, () -> nowNanos, settings);
         for (int pass = 1; pass <= 3; pass++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             assertThat(stage.wakeAtNanos()).isLessThanOrEqualTo(nowNanos);
