@@ -23,6 +23,8 @@ import java.util.random.RandomGenerator;
  * as it is a link to another disk, stays where it is: its files go into one inside it, once its metadata says that the node rejoins.
  */
 public final class Rejoin {
+    private static final int COPY_BYTES = 64 << 10;
+
     private static final String NEW = ".new";
     private static final String OLD = ".old-";
     private static final String OLD_INSIDE = "/old-";
@@ -117,9 +119,12 @@ public final class Rejoin {
     private void copy(String from, String to) throws IOException {
         try (DiskFile source = disk.openForReading(from);
                 DiskFile target = disk.open(to)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) source.size());
-            source.readFully(0, bytes);
-            target.write(0, bytes.rewind());
+            ByteBuffer piece = ByteBuffer.allocate(COPY_BYTES);
+            long size = source.size();
+            for (long at = 0; at < size; at += COPY_BYTES) {
+                source.readFully(at, piece.clear().limit((int) Math.min(COPY_BYTES, size - at)));
+                target.write(at, piece.rewind());
+            }
             target.force();
         }
     }

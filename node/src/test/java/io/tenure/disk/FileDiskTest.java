@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The machine's file system, and what it says when it is full. */
@@ -32,6 +33,18 @@ final class FileDiskTest {
             assertThatThrownBy(() -> full.write(0, ByteBuffer.allocate(8)))
                     .isInstanceOf(DiskFullException.class)
                     .hasMessageContaining("/dev/full");
+        }
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aPipeInPlaceOfAFileDoesNotBlock() throws Exception {
+        assumeThat(Path.of("/usr/bin/mkfifo")).exists();
+        String pipe = temporary + "/members.txt";
+        assertThat(new ProcessBuilder("/usr/bin/mkfifo", pipe).start().waitFor())
+                .isZero();
+        try (DiskFile file = new FileDisk().openForReading(pipe)) {
+            assertThat(file.size()).isZero();
         }
     }
 

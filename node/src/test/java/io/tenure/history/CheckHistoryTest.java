@@ -3,6 +3,7 @@ package io.tenure.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +37,22 @@ class CheckHistoryTest {
         assertThat(HistoryFile.read(new BufferedReader(new StringReader(text.toString())), "x")
                         .operations())
                 .isEqualTo(history.operations());
+    }
+
+    @Test
+    void refusesALineWithoutEnd() {
+        assumeThat(Path.of("/dev/zero")).exists();
+        int exitCode = CheckHistory.run(
+                new String[] {"/dev/zero"}, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
+        assertThat(exitCode).isOne();
+        assertThat(err.toString(UTF_8)).contains("/dev/zero:1: the line is longer than");
+    }
+
+    @Test
+    void refusesAHistoryThatDoesNotFitInMemory() {
+        String lines = (HistoryFile.format(Operation.write("c1", "k", "v", 10, 25)) + "\n").repeat(10_000);
+        assertThatThrownBy(() -> HistoryFile.read(new BufferedReader(new StringReader(lines)), "x", 1 << 20))
+                .hasMessageContaining("needs more than 1 MiB of memory; raise -Xmx");
     }
 
     @Test

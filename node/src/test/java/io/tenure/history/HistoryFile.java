@@ -23,26 +23,57 @@ public final class HistoryFile {
     private static final Set<String> FIELDS =
             new TreeSet<>(List.of("key", "op", "value", "invoke", "return", "outcome", "client"));
 
+    private static final int LINE_CHARS_MAX = 16 << 20;
+
+    /** About what an operation uses of the heap beyond the length of its line. */
+    private static final int OPERATION_OVERHEAD_BYTES = 128;
+
     private HistoryFile() {}
 
     /**
      * Reads a history.
      *
      * @param name of the source, for errors
-     * @throws IllegalArgumentException if a line is not an operation, naming line and reason
+     * @throws IllegalArgumentException if a line is not an operation or the history does not fit in the heap, naming line and reason
      */
     public static History read(BufferedReader lines, String name) throws IOException {
+        return read(lines, name, Runtime.getRuntime().maxMemory() / 8 * 7);
+    }
+
+    static History read(BufferedReader lines, String name, long memoryBytesMax) throws IOException {
         History history = new History();
-        int number = 0;
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            number++;
+        long memoryBytes = 0;
+        for (int number = 1; ; number++) {
             try {
+                String line = readLine(lines);
+                if (line == null) {
+                    return history;
+                }
+                memoryBytes += line.length() + OPERATION_OVERHEAD_BYTES;
+                if (memoryBytes > memoryBytesMax) {
+                    throw new IllegalArgumentException(
+                            "the history needs more than " + (memoryBytesMax >> 20) + " MiB of memory; raise -Xmx");
+                }
                 history.add(parse(line));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(name + ":" + number + ": " + e.getMessage(), e);
             }
         }
-        return history;
+    }
+
+    /** Returns null at the end. {@link BufferedReader#readLine} would collect a line of any length. */
+    private static String readLine(BufferedReader in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int c = in.read(); c != '\n'; c = in.read()) {
+            if (c < 0) {
+                return line.isEmpty() ? null : line.toString();
+            }
+            if (line.length() == LINE_CHARS_MAX) {
+                throw new IllegalArgumentException("the line is longer than " + LINE_CHARS_MAX + " characters");
+            }
+            line.append((char) c);
+        }
+        return line.toString();
     }
 
     /** Writes it in the form that {@link #read} reads. */

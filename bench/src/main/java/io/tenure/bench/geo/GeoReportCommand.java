@@ -1,7 +1,9 @@
 package io.tenure.bench.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.command.InputFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "Exit code 3: the leader changed while it was measured, so that the figures mean nothing."
         })
 public final class GeoReportCommand implements Callable<Integer> {
+    private static final int FILE_BYTES_MAX = 64 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LEADER_CHANGED = 3;
 
@@ -59,7 +62,7 @@ public final class GeoReportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Map<String, ClientResults> clients = new LinkedHashMap<>();
         for (Path file : files) {
-            ClientResults client = JSON.readValue(Files.readString(file), ClientResults.class);
+            ClientResults client = JSON.readValue(read(file), ClientResults.class);
             clients.put(client.region(), client);
         }
         RoundTrips trips = trips(clients);
@@ -123,17 +126,21 @@ public final class GeoReportCommand implements Callable<Integer> {
         SortedMap<Long, Timeline> timelines = new TreeMap<>();
         for (Path folder : filesIn(faults)) {
             Path what = folder.resolve("fault.json");
-            PlayedFault fault = JSON.readValue(Files.readString(what), PlayedFault.class);
+            PlayedFault fault = JSON.readValue(read(what), PlayedFault.class);
             List<ClientWatch> clients = new ArrayList<>();
             for (Path file : filesIn(folder)) {
                 if (!file.equals(what)) {
-                    List<String> lines = Files.readAllLines(file);
+                    List<String> lines = read(file).lines().toList();
                     clients.add(JSON.readValue(lines.get(lines.size() - 1), ClientWatch.class));
                 }
             }
             timelines.put(fault.strike(), fault.with(clients, faultSeconds));
         }
         return List.copyOf(timelines.values());
+    }
+
+    private static String read(Path file) throws IOException {
+        return new String(InputFile.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
     }
 
     private static List<Path> filesIn(Path folder) throws IOException {

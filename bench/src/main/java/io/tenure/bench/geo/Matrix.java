@@ -1,6 +1,7 @@
 package io.tenure.bench.geo;
 
 import io.tenure.bench.relay.LinkConditions;
+import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,12 +47,12 @@ record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, 
             }
         }
         Path file = Path.of(nameOrFile);
-        if (!Files.isRegularFile(file)) {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
             throw new IllegalArgumentException("there is no matrix " + nameOrFile + "; known are "
                     + String.join(", ", KNOWN) + ", or name a file");
         }
         String name = file.getFileName().toString().replaceFirst("\\.matrix$", "");
-        return MatrixFile.parse(name, nameOrFile, MatrixFile.lines(Files.readAllBytes(file)));
+        return MatrixFile.parse(name, nameOrFile, MatrixFile.lines(InputFile.read(file, MatrixFile.BYTES_MAX)));
     }
 
     LinkConditions way(String from, String to) {

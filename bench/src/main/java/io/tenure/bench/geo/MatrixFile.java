@@ -16,6 +16,8 @@ import java.util.TreeMap;
 
 /** Reads a matrix; what a line means is told at the beginning of those that come with this program. */
 final class MatrixFile {
+    static final int BYTES_MAX = 1 << 20;
+
     private static final List<String> OPTIONS = List.of("rtt", "delay", "jitter", "mbit", "life");
     private static final double BYTES_PER_MBIT = 125_000;
     private static final double MORE_THAN_ANY = 1e6;

@@ -3,6 +3,7 @@ package io.tenure.bench.jmh;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ import java.util.StringJoiner;
  * @param figures in the order of the file
  */
 record ResultFile(Map<Subject, Figure> figures) {
+    private static final int BYTES_MAX = 64 << 20;
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PACKAGE = "io.tenure.bench.jmh.";
 
@@ -48,12 +51,12 @@ record ResultFile(Map<Subject, Figure> figures) {
      * @throws IOException if it can't be read or is no such file; the message is for people
      */
     static ResultFile read(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
             throw new IOException("there is no file " + file);
         }
         JsonNode root;
         try {
-            root = JSON.readTree(Files.readAllBytes(file));
+            root = JSON.readTree(InputFile.read(file, BYTES_MAX));
         } catch (JacksonException e) {
             throw new IOException(file + " is not JSON: " + e.getOriginalMessage(), e);
         }

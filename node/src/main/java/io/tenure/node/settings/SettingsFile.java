@@ -1,6 +1,7 @@
 package io.tenure.node.settings;
 
 import io.tenure.command.FileNames;
+import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -36,7 +37,10 @@ final class SettingsFile {
                 throw new SettingsException(file + ": has " + size + " bytes; allowed: a settings file of up to "
                         + SettingsSection.inBytes(FILE_BYTES_MAX));
             }
-            return decode(Files.readAllBytes(path));
+            return decode(InputFile.read(path, FILE_BYTES_MAX));
+        } catch (InputFile.TooLargeException e) {
+            throw new SettingsException(file + ": is too large; allowed: a settings file of up to "
+                    + SettingsSection.inBytes(FILE_BYTES_MAX));
         } catch (NoSuchFileException e) {
             throw new SettingsException(file + ": no such file; allowed: a settings file");
         } catch (AccessDeniedException e) {

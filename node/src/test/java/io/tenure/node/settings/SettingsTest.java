@@ -2,6 +2,7 @@ package io.tenure.node.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Parameters;
@@ -254,6 +255,13 @@ final class SettingsTest {
         Files.writeString(file, "\uFEFF" + BadSettings.GOOD);
 
         assertThat(Settings.load(file).clusterId()).isEqualTo("test");
+    }
+
+    @Test
+    void refusesAFileWithoutEnd() {
+        Path endless = Path.of("/dev/zero");
+        assumeThat(endless).exists();
+        assertRefused(endless, "/dev/zero: is too large; allowed: a settings file of up to 256 KiB");
     }
 
     @Test
