@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Has a real Prometheus fire each alert of deploy/monitoring/alerts.yaml, by breaking what it watches in a cluster of its own; then asks
-# it each query of the dashboard. Takes about three minutes.
+# it each query of the dashboard. Takes about two minutes.
 #
 #   bench/alerts.sh [--base-port P]
 #
@@ -11,6 +11,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 rules="$root/deploy/monitoring/alerts.yaml"
 dashboard="$root/deploy/monitoring/dashboard.json"
 patience_seconds=180
+due=() # the alerts that the present fault has yet to fire
 
 fail() { # EXIT_CODE TEXT
   printf 'alerts.sh: %s\n' "$2" >&2
@@ -69,11 +70,13 @@ leave() { # EXIT_CODE
 trap 'leave $?' EXIT
 trap 'leave 2' INT TERM HUP
 
+# Only an attempt that began after the deadline ends the wait, so the effect of the last fault is always checked.
 await() { # EXIT_CODE WHAT_IF_NOT COMMAND...
-  local deadline=$((SECONDS + patience_seconds))
+  local deadline=$((SECONDS + patience_seconds)) began="$SECONDS"
   until "${@:3}"; do
-    [ "$SECONDS" -lt "$deadline" ] || fail "$1" "$2 after $patience_seconds s"
+    [ "$began" -lt "$deadline" ] || fail "$1" "$2 after $patience_seconds s${due[*]:+; missing: ${due[*]}}"
     sleep 0.5
+    began="$SECONDS"
   done
 }
 
@@ -119,24 +122,25 @@ END
 count() { ask --fail "$prometheus/api/v1/query" --data-urlencode "query=$1" | jq '.data.result | length'; } # QUERY: its series
 has() { [[ "$(count "$1")" = [1-9]* ]]; }
 is_quiet() { [ "$(count "ALERTS{alertname=\"$1\"}")" = 0 ]; }
-is_firing() { has "ALERTS{alertname=\"$1\",alertstate=\"firing\"}"; }
+
+# At any time since the fault began: an alert may fire and resolve again while a step of the fault is still running.
+has_fired() { has "max_over_time(ALERTS{alertname=\"$1\",alertstate=\"firing\"}[$((SECONDS > fault_began + 1 ? SECONDS - fault_began - 1 : 1))s])"; }
 
 fired=" "
-due=()
 
 # Whether all that are due have fired; if not, does the fault once more.
 have_fired() { # HOW COMMAND...
   local alert left=()
   for alert in "${due[@]}"; do
-    if is_firing "$alert"; then
+    if has_fired "$alert"; then
       printf '%4s s  %-34s %s\n' "$SECONDS" "$alert" "$1"
       fired="$fired$alert "
     else
       left+=("$alert")
     fi
   done
+  due=(${left[@]+"${left[@]}"})
   [ "${#left[@]}" -gt 0 ] || return 0
-  due=("${left[@]}")
   "${@:2}" || true
   return 1
 }
@@ -144,8 +148,9 @@ have_fired() { # HOW COMMAND...
 # The alerts must be quiet before the fault, and fire while it is repeated.
 fire() { # "ALERT..." HOW COMMAND...
   local alert
+  for alert in $1; do await 1 "$alert is not quiet without its fault" is_quiet "$alert"; done
   read -r -a due <<< "$1"
-  for alert in "${due[@]}"; do await 1 "$alert is not quiet without its fault" is_quiet "$alert"; done
+  fault_began="$SECONDS"
   "${@:3}" || true
   await 1 "not all of $1 have fired" have_fired "${@:2}"
 }
@@ -195,10 +200,11 @@ pause_followers() {
   sleep 0.5
 }
 
+# A node retries a refused write for 5 s, so the batch ends at the first refusal.
 batch=0
 add_data() { # VALUES, of 64 KiB
   batch=$((batch + 1))
-  ask --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
+  ask --fail --fail-early --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
 }
 
 kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
