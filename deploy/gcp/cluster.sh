@@ -23,7 +23,7 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
   --regions SET|LIST   gcp3 (us-east1, europe-west1, asia-northeast1; default), gcp3us (us-east1, us-central1, us-west1),
                        gcp5 (all of these), or regions with commas between; the machine is in zone b
   --zones LIST         instead of --regions: a zone for each machine
-  --machine-type TYPE  default: n2d-standard-2; none of E2
+  --machine-type TYPE  default: n2d-standard-2; not E2 or the fourth generation (N4, C4, ...); for Arm, T2A
   --disk-type TYPE     of the data disks (default: pd-ssd)
   --disk-size GB       of the data disks (default: 20)
   --state DIR          for the inventory, the ssh configuration and its key (default: tenure-gcp, below the current folder)
@@ -120,6 +120,7 @@ field() { # LINES NAME NUMBER
 make() {
   check_machine_type
   find_project
+  check_zones
   if [ "$dry_run" = no ]; then
     mkdir -p "$state"
     chmod 700 "$state"
@@ -149,6 +150,21 @@ make() {
   write_inventory
 }
 
+# Before anything is created: not every zone offers every machine type, and few offer Arm.
+check_zones() {
+  local zone memory_mib
+  for zone in "${zone_list[@]}"; do
+    memory_mib="$(gc compute machine-types describe "$machine_type" "--zone=$zone" '--format=value(memoryMb)')" \
+      || fail "gcloud did not find machine type $machine_type in $zone; choose --zones from:" \
+        "gcloud compute machine-types list --filter=name=$machine_type"
+    if [ "$dry_run" = yes ]; then
+      say "$memory_mib" # the command
+    elif [ "$memory_mib" -lt 1024 ]; then
+      fail "machine type $machine_type has $memory_mib MiB of memory; a node and its operating system need at least 1024 MiB"
+    fi
+  done
+}
+
 make_region() { # REGION NUMBER
   local own="$name-$1"
   has "$subnets" "$own" \
@@ -176,7 +192,7 @@ make_machine() { # ID ZONE
   fi
   # TERMINATE: a live migration would stop the monotonic clock while other nodes go on, against what leases assume.
   gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$name-${2%-*}" --no-address \
-    --image-family=debian-12 --image-project=debian-cloud --boot-disk-size=10GB --boot-disk-type=pd-balanced \
+    "--image-family=$(image_family)" --image-project=debian-cloud --boot-disk-size=10GB --boot-disk-type=pd-balanced \
     "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$name" "--labels=tenure=$name" \
     --metadata=enable-oslogin=FALSE,block-project-ssh-keys=TRUE \
     "--metadata-from-file=startup-script=$here/startup.sh,ssh-keys=$state/ssh-keys" \

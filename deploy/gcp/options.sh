@@ -94,9 +94,17 @@ check_machine_type() {
       fail "machine type $machine_type: E2 machines can't be stopped for maintenance of their host, only migrated, which stops" \
         "the clock that leases rest on; take another with --machine-type, such as n2d-standard-2"
       ;;
-    n4-* | n4a-* | n4d-* | c4-* | c4a-* | c4d-*)
+    [a-z]4-* | [a-z]4[a-z]-*) # the fourth generation, which includes the Arm series C4A, N4A and A4X
       fail "machine type $machine_type takes no persistent disks, on which the data are; take another with --machine-type, such as n2d-standard-2"
       ;;
+  esac
+}
+
+# T2A is the only Arm series that accepts persistent disks.
+image_family() {
+  case "$machine_type" in
+    t2a-*) printf debian-12-arm64 ;;
+    *) printf debian-12 ;;
   esac
 }
 
@@ -138,6 +146,7 @@ remember() { # FILE
 
 recall() { # FILE: an option of the command line must not contradict it
   local key value option file_zones=""
+  check_input_file file "$1"
   while read -r key value; do
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
     option="--$(printf '%s' "$key" | tr _ -)"

@@ -42,6 +42,13 @@ run() { # COMMAND...; only prints it in a dry run
   if [ "$dry_run" = yes ]; then quoted "$@"; else "$@"; fi
 }
 
+# These files are read more than once, so a pipe would not work.
+check_input_file() { # WHAT FILE
+  [ -e "$2" ] || fail "there is no $1 $2"
+  [ -f "$2" ] || fail "$2 is not a regular file; pipes, devices and directories are not accepted"
+  [ "$(head -c 262145 "$2" | wc -c)" -le 262144 ] || fail "$2 is larger than the limit of 256 KiB"
+}
+
 first_bytes() { head -c 3 "$1" | od -An -tx1 | tr -d ' \n'; } # FILE: where a byte-order mark would be
 
 # What a file that people write says, as plain text in UTF-8, however it was saved: by Windows, or by a word processor.
@@ -71,7 +78,7 @@ priorities=()
 
 read_inventory() { # FILE
   check_path --inventory "$1"
-  [ -f "$1" ] || fail "there is no inventory $1"
+  check_input_file inventory "$1"
   local text id region address destination port rest priority count=0 lines
   lines="$(text_of "$1")" || exit 1
   # Before the shell reads lines: a comment in another encoding may hide the end of its line.

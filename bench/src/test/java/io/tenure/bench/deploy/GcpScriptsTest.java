@@ -71,6 +71,12 @@ final class GcpScriptsTest {
     }
 
     @Test
+    void armMachinesGetAnArmImage() throws Exception {
+        good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
+        assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-12-arm64 ");
+    }
+
+    @Test
     void deployIsShownWithoutMachines() throws Exception {
         Shell shown = run("deploy --dry-run --regions us-east1,europe-west1", "");
         assertThat(shown.exitCode()).as(shown.output()).isZero();
@@ -168,6 +174,12 @@ final class GcpScriptsTest {
                         + " --machine-type, such as n2d-standard-2",
                 "make --project p-12345 --machine-type n4-standard-2: machine type n4-standard-2 takes no persistent disks, on"
                         + " which the data are; take another with --machine-type, such as n2d-standard-2",
+                "make --project p-12345 --machine-type a4x-highgpu-4g: machine type a4x-highgpu-4g takes no persistent disks, on"
+                        + " which the data are; take another with --machine-type, such as n2d-standard-2",
+                "make --project p-12345 --machine-type t2a-standard-2: gcloud did not find machine type t2a-standard-2 in"
+                        + " us-east1-b; choose --zones from: gcloud compute machine-types list --filter=name=t2a-standard-2",
+                "make --project p-12345 --machine-type f1-micro: machine type f1-micro has 614 MiB of memory; a node and its"
+                        + " operating system need at least 1024 MiB",
                 "check: there is no tenure-gcp/inventory; run " + SCRIPT + " make first"
             })
     void badInputIsNamed(String inputAndAnswer) throws Exception {
