@@ -206,7 +206,7 @@ for value in ${faults//,/ }; do
   esac
 done
 number --base-port "$base_port" 1024 55000
-[ -z "$settings" ] || [ -f "$settings" ] || fail "there is no file $settings"
+[ -z "$settings" ] || check_input_file file "$settings"
 [ "$keep$delete" != yesyes ] || fail "--keep and --delete exclude each other"
 
 # shellcheck source=bench/geo-hosts.sh

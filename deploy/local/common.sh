@@ -48,6 +48,12 @@ id_of() { # DIR/node_ID.pid
   printf '%s' "${name%.pid}"
 }
 
+# Prints the first 64 KiB of a regular file. Fails for a pipe or a device, which might block or never end.
+read_small_file() { # FILE [as_root]
+  ${2:-} test -f "$1" 2> /dev/null || return 1
+  ${2:-} head -c 65536 "$1" 2> /dev/null | LC_ALL=C tr -d '\000'
+}
+
 # Refuses a path that its user meant a shell to expand: it would be a new folder named ~, or ${HOME}, below the current one.
 check_path() { # OPTION PATH
   # shellcheck disable=SC2088
@@ -79,20 +85,44 @@ set_kv_jvm() {
 # The major version that this java tells; nothing if it does not run.
 java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1; }
 
+# ---------------------------------------------------------------------------------------------- health
+
+# Whether a table of `kv status` shows a leader and no unreachable node.
+shows_healthy() { # TABLE
+  printf '%s\n' "$1" | awk '$3 == "LEADER" { leader = 1 } $3 == "UNREACHABLE" { down = 1 } END { exit !(leader && !down) }'
+}
+
+# Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that the result and
+# the table always agree. On a busy machine one run of kv can take many seconds, most of them before it has sent anything. Therefore
+# only a run that began after the deadline ends the wait, and each run that used up its timeout doubles that of the next.
+await_status() { # DEADLINE CHECK KV_COMMAND...: the deadline is a value of $SECONDS
+  local began timeout_seconds=5
+  while :; do
+    began="$SECONDS"
+    table="$("${@:3}" --timeout "${timeout_seconds}s" status)" || true
+    if "$2" "$table"; then return 0; fi
+    [ "$began" -lt "$1" ] || return 1
+    if [ $((SECONDS - began)) -ge "$timeout_seconds" ] && [ "$timeout_seconds" -lt 20 ]; then
+      timeout_seconds=$((timeout_seconds * 2))
+    fi
+    sleep 0.3
+  done
+}
+
 # ---------------------------------------------------------------------------------------------- members
 
 # What the folder of a node tells of the cluster's members, as: noted or seen, ids, file; with tabs between. A node notes the
 # list itself; older ones have written only which others they met, and one that has no commit, or has forgotten, tells nothing.
 members_of_folder() { # DIR/logs_node_ID [as_root]
   local text
-  text="$(${2:-} head -n 1 "$1/members.txt" 2> /dev/null || true)"
+  text="$(read_small_file "$1/members.txt" "${2:-}" | sed -n 1p || true)"
   case "$text" in
     'members '[0-9]*)
       printf 'noted\t%s\t%s\n' "${text#members }" "$1/members.txt"
       return 0
       ;;
   esac
-  text="$(${2:-} cat "$1/metadata.txt" 2> /dev/null || ${2:-} cat "$1/metadata.copy.txt" 2> /dev/null || true)"
+  text="$(read_small_file "$1/metadata.txt" "${2:-}" || read_small_file "$1/metadata.copy.txt" "${2:-}" || true)"
   case "$text" in *"
 rejoining true"*) return 0 ;; esac
   case "$text" in *"
@@ -121,7 +151,7 @@ choose_runner() { # auto|systemd|nohup: which of the two it is here
 
 members_on_host() { # DIR ID RUNNER: of deploy/ssh/cluster.sh
   local runner
-  runner="$(cat "$1/node$2.runner" 2> /dev/null || choose_runner "$3")"
+  runner="$(read_small_file "$1/node$2.runner" || choose_runner "$3")"
   if [ "$runner" = systemd ]; then
     members_of_folder "$prefix/var/lib/tenure/logs_node_$2" as_root
   else

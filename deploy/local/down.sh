@@ -38,7 +38,7 @@ stopped=0
 for file in "$data"/node_*.pid; do
   [ -e "$file" ] || continue
   id="$(id_of "$file")"
-  pid="$(cat "$file")"
+  pid="$(read_small_file "$file" || true)"
   if is_node "$pid" "$id"; then
     end_node "$pid" "$id"
     say "node $id stopped (pid $pid)"

@@ -9,12 +9,13 @@ me="up.sh"
 
 usage() {
   cat << 'END'
-usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--detach]
+usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--wait SECONDS] [--detach]
   --nodes N       how many nodes, 1 to 9 (default: 3)
   --data DIR      folder of the cluster (default: assignment, below the current folder)
   --base-port P   node i takes port P+200+i for clients and P+100+i for peers (default: 7000); and, where they are free,
                   P+260+i for Redis clients, P+270+i for those of Redis Cluster and P+280+i for HTTP
   --profile NAME  timing (default: lan)
+  --wait SECONDS  how long running nodes may take to become healthy before they are stopped (default: 300)
   --detach        leave the nodes running and return; down.sh stops them
 Builds first if a jar is missing or older than its sources. All nodes together take up to a quarter of the machine's memory
 for their heaps; JAVA_OPTS is added to their JVM options: -Xmx1g, say, gives each 1 GiB.
@@ -25,6 +26,7 @@ nodes=3
 data=assignment
 base=7000
 profile=lan
+wait_seconds=300
 detach=no
 
 number() { # NAME VALUE FROM TO
@@ -36,13 +38,14 @@ number() { # NAME VALUE FROM TO
 
 while [ $# -gt 0 ]; do
   case "$1" in
-    --nodes | --data | --base-port | --profile)
+    --nodes | --data | --base-port | --profile | --wait)
       [ $# -ge 2 ] || fail "$1 needs a value"
       case "$1" in
         --nodes) nodes="$2" ;;
         --data) data="$2" ;;
         --base-port) base="$2" ;;
         --profile) profile="$2" ;;
+        --wait) wait_seconds="$2" ;;
       esac
       shift 2
       ;;
@@ -62,6 +65,7 @@ while [ $# -gt 0 ]; do
 done
 number --nodes "$nodes" 1 9
 number --base-port "$base" 1024 65000
+number --wait "$wait_seconds" 1 86400
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 [ -n "$data" ] || fail "--data must name a folder"
 check_path --data "$data"
@@ -171,8 +175,8 @@ write_conf() { # ID
   local file="$data/node$1.yaml" new count=1
   new="$(conf "$1")"
   if [ -e "$file" ]; then
-    case "$(head -n 1 "$file")" in '# Written by deploy/local/up.sh'*) ;; *) return 0 ;; esac
-    if [ "$(tail -n +2 "$file")" = "$(printf '%s\n' "$new" | tail -n +2)" ]; then return 0; fi
+    case "$(read_small_file "$file")" in '# Written by deploy/local/up.sh'*) ;; *) return 0 ;; esac
+    if [ "$(read_small_file "$file" | tail -n +2)" = "$(printf '%s\n' "$new" | tail -n +2)" ]; then return 0; fi
     while [ -e "$file.old-$count" ]; do count=$((count + 1)); done
     mv "$file" "$file.old-$count"
     say "$file was not as this start has it: the old one is $file.old-$count"
@@ -184,7 +188,7 @@ write_conf() { # ID
 
 for file in "$data"/node_*.pid; do
   [ -e "$file" ] || continue
-  if is_node "$(cat "$file")" "$(id_of "$file")"; then
+  if is_node "$(read_small_file "$file")" "$(id_of "$file")"; then
     fail "node $(id_of "$file") of $data is running already; stop it with deploy/local/down.sh --data $(printf %q "$data")"
   fi
   rm -f "$file"
@@ -242,8 +246,6 @@ done
 
 # ---------------------------------------------------------------------------------------------- wait for a leader
 
-status() { "$java" "${kv_jvm[@]}" -jar "$kv_jar" --cluster "$cluster" --timeout 5s "$@" status; }
-
 check_alive() {
   for id in "${ids[@]}"; do
     if ! kill -0 "${pids[id]}" 2> /dev/null; then
@@ -256,18 +258,13 @@ check_alive() {
   done
 }
 
-healthy() { # every node answers and one of them leads
-  answer="$(status -o json 2> /dev/null)" || return 1
-  case "$answer" in
-    *'"UNREACHABLE"'*) return 1 ;;
-    *'"role":"LEADER"'*) return 0 ;;
-  esac
-  return 1
+is_up() { # TABLE
+  check_alive
+  shows_healthy "$1"
 }
 
 # Asking takes a JVM; so don't before the ports are open.
-wait_seconds_max=60
-deadline=$((SECONDS + wait_seconds_max))
+deadline=$((SECONDS + 10#$wait_seconds))
 for id in "${ids[@]}"; do
   until taken $((base + 200 + id)); do
     check_alive
@@ -275,19 +272,14 @@ for id in "${ids[@]}"; do
     sleep 0.1
   done
 done
-until healthy && table="$(status)"; do
-  check_alive
-  if [ "$SECONDS" -ge "$deadline" ]; then
-    {
-      printf '%s: no healthy cluster after %s s.\n' "$me" "$wait_seconds_max"
-      status || true
-      for id in "${ids[@]}"; do last_words "$id"; done
-    } >&2
-    exit 1
-  fi
-  sleep 0.3
-done
-check_alive
+if ! await_status "$deadline" is_up "$java" "${kv_jvm[@]}" -jar "$kv_jar" --cluster "$cluster"; then
+  {
+    printf '%s: no healthy cluster after %s s. On a busy machine, or with much data, allow more with --wait.\n' "$me" "$wait_seconds"
+    say "$table"
+    for id in "${ids[@]}"; do last_words "$id"; done
+  } >&2
+  exit 1
+fi
 say "$table"
 
 # By what the nodes have said, not by trying ports: one that answers may be another program's, and settings may be their user's own.

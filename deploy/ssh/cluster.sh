@@ -111,7 +111,7 @@ case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id takes letters, 
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind takes a host name or an IPv4 address, not '$bind'" ;; esac
 check_path --settings "$settings"
-[ -z "$settings" ] || [ -f "$settings" ] || fail "there is no file $settings"
+[ -z "$settings" ] || check_input_file file "$settings"
 case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm takes options without quotes, not '$jvm'" ;; esac
 case "$runner" in auto | systemd | nohup) ;; *) fail "--runner must be auto, systemd or nohup, not '$runner'" ;; esac
 case "$dir" in '' | / | -* | *..* | *[!A-Za-z0-9._/+-]*) fail "--dir must be a plain path of a folder, not '$dir'" ;; esac

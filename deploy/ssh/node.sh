@@ -7,6 +7,8 @@ me="node.sh"
 . "$here/common.sh"
 # A stop may hand the leadership over first; the node itself gives up after 10 s.
 end_tenths_max=300
+# A node that is still running may be reading much data, or share a busy host.
+start_seconds_max=300
 
 usage() {
   cat << 'END'
@@ -57,11 +59,11 @@ find_java_for_unit() {
 
 runner_of() { # ID
   [ -f "$here/node$1.runner" ] || fail "node $1 is not installed on $(hostname)"
-  cat "$here/node$1.runner"
+  read_small_file "$here/node$1.runner"
 }
 
 pid_of() { # ID
-  if [ -f "$here/node_$1.pid" ]; then cat "$here/node_$1.pid"; fi
+  if [ -f "$here/node_$1.pid" ]; then read_small_file "$here/node_$1.pid"; fi
 }
 
 is_running() { # ID
@@ -172,13 +174,13 @@ start_node() { # ID
     printf '%s\n' "$!" > "$here/node_$1.pid"
   fi
   address="$(client_address "$1" "$here/node$1.yaml")"
-  deadline=$((SECONDS + 60))
+  deadline=$((SECONDS + start_seconds_max))
   until (exec 3<> "/dev/tcp/${address%:*}/${address##*:}") 2> /dev/null; do
     is_running "$1" || {
       last_words "$1" >&2
       fail "node $1 ended at its start on $(hostname)"
     }
-    [ "$SECONDS" -lt "$deadline" ] || fail "node $1 does not listen on $address, 60 s after its start"
+    [ "$SECONDS" -lt "$deadline" ] || fail "node $1 does not listen on $address, $start_seconds_max s after its start"
     sleep 0.1
   done
   say "node $1 started ($(runner_of "$1"))"
@@ -237,31 +239,25 @@ remove_node() { # ID
   rmdir "$here/data" "$here" 2> /dev/null || true # stays if somebody else's files are there
 }
 
+# Under load the leader is always ahead, so the goal is the highest commit index of the first healthy table.
+shows_caught_up() { # TABLE
+  local indexes
+  shows_healthy "$1" || return 1
+  # Other cells contain spaces, so the column is found by the position of its heading.
+  indexes="$(printf '%s\n' "$1" | awk 'at { split(substr($0, at), cells, " "); print cells[1] } $1 == "NODE" { at = index($0, "COMMIT") }' | sort -n)"
+  committed="${committed:-$(printf '%s\n' "$indexes" | tail -n 1)}"
+  [ "$(printf '%s\n' "$indexes" | sed -n 1p)" -ge "$committed" ]
+}
+
 healthy() { # CLUSTER SECONDS healthy|status
+  local check=shows_healthy good=yes
   find_java
   set_kv_jvm
-  kv=("$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1" --timeout 3s)
   [ -f "$here/kv.jar" ] || fail "no node is installed on $(hostname)"
-  deadline=$((SECONDS + $2))
-  good=no
+  [ "$3" = status ] || check=shows_caught_up
   committed=""
-  while [ "$good" = no ]; do
-    answer="$("${kv[@]}" -o json status 2> /dev/null || true)"
-    case "$answer" in
-      *'"UNREACHABLE"'*) ;;
-      *'"role":"LEADER"'*)
-        indexes="$(printf '%s\n' "$answer" | grep -o '"commitIndex":[0-9]*' | cut -d : -f 2 | sort -n)"
-        # Under load the leader is always ahead: what it had when all were there first is enough.
-        committed="${committed:-$(printf '%s\n' "$indexes" | tail -n 1)}"
-        if [ "$3" = status ] || [ "$(printf '%s\n' "$indexes" | head -n 1)" -ge "$committed" ]; then good=yes; fi
-        ;;
-    esac
-    if [ "$good" = no ]; then
-      [ "$SECONDS" -lt "$deadline" ] || break
-      sleep 0.3
-    fi
-  done
-  if [ "$3" = status ] || [ "$good" = no ]; then "${kv[@]}" status || true; fi
+  await_status $((SECONDS + $2)) "$check" "$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1" || good=no
+  if [ "$3" = status ] || [ "$good" = no ]; then say "$table"; fi
   [ "$good" = yes ] || fail "not every node answers${committed:+ and has caught up}, or none of them leads"
 }
 

@@ -89,4 +89,14 @@ final class InventoryTest {
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains(message);
     }
+
+    @Test
+    void aHugeOrEndlessFileIsRefused() throws Exception {
+        assertThat(settingsOf("#\n".repeat(200_000) + "0 us-east1 a\n1 us-east1 b\n")
+                        .output())
+                .contains("inventory is larger than the limit of 256 KiB");
+        Files.delete(scratch.resolve("inventory"));
+        Files.createSymbolicLink(scratch.resolve("inventory"), Path.of("/dev/zero"));
+        assertThat(settingsOf("").output()).contains("inventory is not a regular file");
+    }
 }

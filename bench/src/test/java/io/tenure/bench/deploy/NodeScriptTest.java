@@ -11,8 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which Java deploy/ssh/node.sh takes for a node that systemd runs. */
+/** Which Java deploy/ssh/node.sh takes for a node that systemd runs, and when it reports a cluster as healthy. */
 final class NodeScriptTest {
     /** Says a version, and finds all settings good. */
     private static final String JAVA = "case \"$*\" in *-version) echo 'openjdk version \"17.0.1\"' >&2 ;; esac";
@@ -50,6 +52,25 @@ final class NodeScriptTest {
         Path system = java("usr/lib/jvm/java-17/bin");
         deploy("systemd");
         assertThat(folder.resolve("node0.env")).content().contains("\nPATH=" + system + ":/usr/bin:/bin\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"status, 9, 0", "healthy, 9, 1", "healthy, 10, 0"})
+    void healthIsReadFromOneTable(String command, int followerCommit, int exitCode) throws Exception {
+        Files.writeString(folder.resolve("kv.jar"), "");
+        host.provide("java", JAVA + """
+
+                case "$*" in *status) echo 'cluster test
+                NODE  ADDRESS  ROLE      TERM  LEADER  LEASE LEFT  LAST  COMMIT  MEMORY MIB
+                0     host:1   LEADER    1     0       200 ms      11    10      0 of 16
+                1     host:2   FOLLOWER  1     0       -           11    %-6d  0 of 16' ;; esac
+                """.formatted(followerCommit));
+        Shell checked = Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of("JAVA_HOME", scratch.resolve("host").toString()),
+                List.of("bash", folder.resolve("node.sh").toString(), command, "host:1,host:2", "0"));
+        assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
     }
 
     private Path java(String place) throws Exception {

@@ -196,8 +196,7 @@ final class UpScriptTest {
                     echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:2 (redis.clusterPort)'
                     echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:3 (http.port)'
                     echo > SCRATCH/started; exec -a "java ${*: -4}" sleep 60 ;;
-                  *json*) echo '"role":"LEADER"' ;;
-                  *status) if [ -e SCRATCH/asked ]; then echo TABLE; else echo > SCRATCH/asked; exit 1; fi ;;
+                  *status) if [ -e SCRATCH/asked ]; then echo 0 TABLE LEADER; else echo > SCRATCH/asked; exit 1; fi ;;
                 esac
                 """.replace("SCRATCH", scratch.toString()));
         environment.put("JAVA_HOME", scratch.toString());
@@ -222,6 +221,45 @@ final class UpScriptTest {
         } finally {
             client.get().close();
         }
+    }
+
+    /** The first run of kv lasts beyond the deadline and finds no leader. Only the second finds what it should report. */
+    @ParameterizedTest
+    @CsvSource({"FOLLOWER, 0, Running in the background", "UNREACHABLE, 1, no healthy cluster after 3 s"})
+    void theResultAgreesWithTheTableThatIsPrinted(String role, int exitCode, String message) throws Exception {
+        taken.close();
+        provide("java", """
+                case "$*" in
+                  *-version) ;;
+                  *node.jar*) echo > SCRATCH/started; exec -a "java ${*: -4}" sleep 60 ;;
+                  *status)
+                    echo >> SCRATCH/runs
+                    case $(($(wc -l < SCRATCH/runs))) in
+                      1) sleep 3; echo '0 host:1 CANDIDATE' ;;
+                      2) printf '0 host:1 LEADER\\n1 host:2 ROLE\\n' ;;
+                      *) echo '0 host:1 CANDIDATE' ;;
+                    esac ;;
+                esac
+                """.replace("SCRATCH", scratch.toString()).replace("ROLE", role));
+        environment.put("JAVA_HOME", scratch.toString());
+        CompletableFuture<ServerSocket> client = CompletableFuture.supplyAsync(this::openOnceStarted);
+        try {
+            Shell ended = up("--nodes 1 --wait 3 --detach");
+            assertThat(ended.exitCode()).as(ended.output()).isEqualTo(exitCode);
+            assertThat(ended.output()).contains(message, "1 host:2 " + role).doesNotContain("CANDIDATE");
+        } finally {
+            bash("deploy/local/down.sh --data " + scratch.resolve("data"));
+            client.get().close();
+        }
+    }
+
+    @Test
+    void pipesInTheDataDirectoryDoNotBlock() throws Exception {
+        Path folder = Files.createDirectories(scratch.resolve("data/logs_node_0"));
+        assertThat(bash("cd " + folder + " && mkfifo members.txt metadata.txt ../node_0.pid")
+                        .exitCode())
+                .isZero();
+        assertThat(up("").output()).contains(" is in use");
     }
 
     private ServerSocket openOnceStarted() {
