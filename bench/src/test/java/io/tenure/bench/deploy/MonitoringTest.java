@@ -42,4 +42,17 @@ final class MonitoringTest {
                 .isNotEmpty()
                 .allMatch(query -> query.contains("job=\"$job\""));
     }
+
+    /** A range query ends with the last sample of a node that is down, and the panel would go on showing it. */
+    @Test
+    void statPanelsShowOnlyThePresentValue() throws Exception {
+        assertThat(new ObjectMapper()
+                        .readTree(FOLDER.resolve("dashboard.json").toFile())
+                        .path("panels"))
+                .filteredOn(panel -> panel.path("type").asText().equals("stat"))
+                .isNotEmpty()
+                .allSatisfy(panel -> assertThat(panel.path("targets"))
+                        .allMatch(target -> target.path("instant").asBoolean()
+                                && !target.path("range").asBoolean(true)));
+    }
 }
