@@ -12,6 +12,7 @@ WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure
 EXPOSE 7100 7200 7280
 # /livez, by bash alone; where the settings have no HTTP port 7280, a connection to that of clients. Nodes without a leader are healthy, too.
+# Docker only reports the result; it does not restart an unhealthy container.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["bash", "-c", "if exec 3<> /dev/tcp/127.0.0.1/7280; then printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]; else exec 3<> /dev/tcp/127.0.0.1/7200; fi"]
 STOPSIGNAL SIGTERM
 # Of the container's memory, or the host's if it has no limit: a heap of one size, touched beforehand, in huge pages. More containers

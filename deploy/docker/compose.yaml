@@ -16,7 +16,8 @@ services:
     volumes:
       - ./node0.yaml:/etc/tenure/node.yaml:ro
       - data0:/var/lib/tenure
-    # /livez, not /readyz: a node that has lost its majority is none the better for a restart.
+    # Docker only reports this check; it does not restart an unhealthy container. The restart policy below applies when a node exits.
+    # The check uses /livez because /readyz also fails on a healthy node that has lost its majority.
     healthcheck: &livez
       test: ["CMD", "bash", "-c", "exec 3<> /dev/tcp/127.0.0.1/7280 && printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$$code\" = 200 ]"]
       interval: 5s
