@@ -94,14 +94,15 @@ shows_healthy() { # TABLE
 
 # Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that the result and
 # the table always agree. On a busy machine one run of kv can take many seconds, most of them before it has sent anything. Therefore
-# only a run that began after the deadline ends the wait, and each run that used up its timeout doubles that of the next.
+# only a retry that began after the deadline ends the wait, and each run that used up its timeout doubles that of the next.
 await_status() { # DEADLINE CHECK KV_COMMAND...: the deadline is a value of $SECONDS
-  local began timeout_seconds=5
+  local began timeout_seconds=5 is_retry=no
   while :; do
     began="$SECONDS"
     table="$("${@:3}" --timeout "${timeout_seconds}s" status)" || true
     if "$2" "$table"; then return 0; fi
-    [ "$began" -lt "$1" ] || return 1
+    if [ "$is_retry" = yes ] && [ "$began" -ge "$1" ]; then return 1; fi
+    is_retry=yes
     if [ $((SECONDS - began)) -ge "$timeout_seconds" ] && [ "$timeout_seconds" -lt 20 ]; then
       timeout_seconds=$((timeout_seconds * 2))
     fi

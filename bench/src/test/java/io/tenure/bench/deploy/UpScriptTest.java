@@ -225,7 +225,7 @@ final class UpScriptTest {
 
     /** The first run of kv lasts beyond the deadline and finds no leader. Only the second finds what it should report. */
     @ParameterizedTest
-    @CsvSource({"FOLLOWER, 0, Running in the background", "UNREACHABLE, 1, no healthy cluster after 3 s"})
+    @CsvSource({"FOLLOWER, 0, Running in the background", "UNREACHABLE, 1, no healthy cluster after 1 s"})
     void theResultAgreesWithTheTableThatIsPrinted(String role, int exitCode, String message) throws Exception {
         taken.close();
         provide("java", """
@@ -235,7 +235,7 @@ final class UpScriptTest {
                   *status)
                     echo >> SCRATCH/runs
                     case $(($(wc -l < SCRATCH/runs))) in
-                      1) sleep 3; echo '0 host:1 CANDIDATE' ;;
+                      1) sleep 1; echo '0 host:1 CANDIDATE' ;;
                       2) printf '0 host:1 LEADER\\n1 host:2 ROLE\\n' ;;
                       *) echo '0 host:1 CANDIDATE' ;;
                     esac ;;
@@ -244,7 +244,7 @@ final class UpScriptTest {
         environment.put("JAVA_HOME", scratch.toString());
         CompletableFuture<ServerSocket> client = CompletableFuture.supplyAsync(this::openOnceStarted);
         try {
-            Shell ended = up("--nodes 1 --wait 3 --detach");
+            Shell ended = up("--nodes 1 --wait 1 --detach");
             assertThat(ended.exitCode()).as(ended.output()).isEqualTo(exitCode);
             assertThat(ended.output()).contains(message, "1 host:2 " + role).doesNotContain("CANDIDATE");
         } finally {
