@@ -2,6 +2,7 @@ package io.tenure.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.tenure.net.Network;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,8 @@ final class ConnectionLimit {
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private static final long SWEEP_NANOS = PATIENCE_NANOS / 4;
+
+    private static final int ACCEPT_BATCH_MAX = 256;
 
     private final Network network;
     private final int connectionsMax;
@@ -43,14 +46,26 @@ final class ConnectionLimit {
     /** Registers a new connection until it closes. */
     void add(Channel channel) {
         openCount++;
+        sizeAcceptBatch(channel.parent());
         admit(channel);
         onIdle(channel);
         channel.closeFuture().addListener(closed -> {
             openCount--;
+            sizeAcceptBatch(channel.parent());
             admitted.remove(channel);
             idleSinceNanos.remove(channel);
         });
         scheduleSweep();
+    }
+
+    /**
+     * Large batches keep a health check from waiting behind a burst of new connections. NIO accepts a whole batch before the
+     * listener can pause, so a batch must also fit into the free file descriptors.
+     */
+    private void sizeAcceptBatch(Channel server) {
+        int free = connectionsMax + HttpPort.SPARE_CONNECTIONS - openCount;
+        MaxMessagesRecvByteBufAllocator accepts = server.config().getRecvByteBufAllocator();
+        accepts.maxMessagesPerRead(Math.max(1, Math.min(ACCEPT_BATCH_MAX, free)));
     }
 
     /** Returns whether the connection is within the limit. A spare connection moves up if another has closed meanwhile. */
