@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.netty.util.concurrent.EventExecutor;
 import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
@@ -12,17 +13,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Function;
 
 /** One call of a user on its way to the event loop and back; also what its result means to the user. */
 abstract class Call<T> {
-    final CompletableFuture<T> future = new CompletableFuture<>();
+    final ClientFuture<T> future = new ClientFuture<>();
     final long deadlineNanos;
 
     Call(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Names the thread that will finish the call. */
+    void runsOn(EventExecutor thread) {
+        future.completedBy(thread);
     }
 
     /** Of key and value. */
@@ -250,7 +255,7 @@ abstract class Call<T> {
     /** A read of one key, as text. */
     static final class Read extends Call<ReadResult> {
         /** The value alone. */
-        final CompletableFuture<Optional<String>> value = new CompletableFuture<>();
+        final ClientFuture<Optional<String>> value = new ClientFuture<>();
 
         private final ByteString keyBytes;
         private final ReadOptions options;
@@ -259,6 +264,12 @@ abstract class Call<T> {
             super(deadlineNanos);
             this.keyBytes = keyBytes;
             this.options = options;
+        }
+
+        @Override
+        void runsOn(EventExecutor thread) {
+            super.runsOn(thread);
+            value.completedBy(thread);
         }
 
         @Override

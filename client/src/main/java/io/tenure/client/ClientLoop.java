@@ -41,7 +41,13 @@ final class ClientLoop implements ClientLink.Listener {
 
     private static final Logger log = LoggerFactory.getLogger(ClientLoop.class);
 
+    /** What a client has learned about its cluster. */
+    private record KnownCluster(String id, List<String> addresses) {}
+
     private final ClientOptions options;
+    /** The loop of the client whose background client this one runs; null for any other client. */
+    private final ClientLoop parent;
+
     private final long startNanos = System.nanoTime();
     private final ClientThread thread;
     private final EventLoop loop;
@@ -58,18 +64,22 @@ final class ClientLoop implements ClientLink.Listener {
     private final AtomicBoolean isTurnDue = new AtomicBoolean();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong outstandingBytes = new AtomicLong();
-    private final AtomicLong sessionIndex = new AtomicLong();
+    private final AtomicLong sessionIndex;
+    private volatile KnownCluster known;
     private volatile boolean closed;
 
     // Event loop only.
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
     private final Map<Integer, ClientLink> links = new HashMap<>();
+    private KnownCluster adopted;
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
-    ClientLoop(ClientOptions options, ClientThread thread) {
+    ClientLoop(ClientOptions options, ClientThread thread, ClientLoop parent) {
         this.options = options;
+        this.parent = parent;
+        sessionIndex = parent == null ? new AtomicLong() : parent.sessionIndex;
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
@@ -133,8 +143,22 @@ final class ClientLoop implements ClientLink.Listener {
         return loop.inEventLoop();
     }
 
+    /** Whether the calling thread runs the callbacks of this client or of its parent. */
+    boolean isCallbackThread() {
+        return isInLoop() || (parent != null && parent.isInLoop());
+    }
+
+    /** A copy of the future that a callback of this client cannot wait for. */
+    <T> CompletableFuture<T> handOut(CompletableFuture<T> future) {
+        ClientFuture<Void> start = new ClientFuture<>();
+        start.completedBy(loop);
+        start.complete(null);
+        return start.thenCompose(nothing -> future);
+    }
+
     /** Takes a call over; it is finished by the loop, or at once if there is no room. Any thread. */
     void submit(Call<?> call) {
+        call.runsOn(loop);
         String refusal = admit(call);
         if (refusal != null) {
             refuse(call, refusal);
@@ -202,6 +226,9 @@ final class ClientLoop implements ClientLink.Listener {
     private void takeCalls() {
         isTurnDue.set(false);
         logic.see(sessionIndex.get());
+        if (parent != null) {
+            adopt(parent.known);
+        }
         for (Call<?> call = inbox.poll(); call != null; call = inbox.poll()) {
             calls.put(call.start(logic, now()), call);
         }
@@ -209,6 +236,20 @@ final class ClientLoop implements ClientLink.Listener {
             calls.put(call.start(logic, now()), call);
         }
         carryOut();
+    }
+
+    /** A background client must reach the cluster whenever its parent does, even if all configured addresses are down by now. */
+    private void adopt(KnownCluster cluster) {
+        if (cluster == null || cluster.equals(adopted)) {
+            return;
+        }
+        adopted = cluster;
+        logic.expectCluster(cluster.id());
+        for (String address : cluster.addresses()) {
+            if (!logic.addresses().contains(address)) {
+                logic.status(now(), address, deadlineNanos()); // Adds the address; the response is not needed.
+            }
+        }
     }
 
     /** Does what the logic asks for until it asks for nothing more, then sends and sets the clock. */
@@ -246,6 +287,8 @@ final class ClientLoop implements ClientLink.Listener {
                 release(call);
                 continueSession(logic.seenIndex());
                 call.finish(complete.result());
+                Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or the
+                // sockets.
             }
         } else if (action instanceof Action.Connect connect) {
             ClientLink link = new ClientLink(connect.connection(), this);
@@ -294,6 +337,7 @@ final class ClientLoop implements ClientLink.Listener {
     public void connected(int connection, HelloReply hello) {
         guarded(() -> {
             logic.connected(now(), connection, hello);
+            known = new KnownCluster(known == null ? hello.getClusterId() : known.id(), logic.addresses());
             carryOut();
         });
     }

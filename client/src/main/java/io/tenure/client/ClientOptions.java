@@ -61,6 +61,11 @@ public record ClientOptions(
                 all, Duration.ofSeconds(10), Duration.ofSeconds(1), ReadMode.LEASE, 16_384, 64L << 20, true);
     }
 
+    /** The mode of reads that must be linearizable: {@link ReadMode#QUORUM} if that is the {@link #readMode}, otherwise {@link ReadMode#LEASE}. */
+    public ReadMode linearizableReadMode() {
+        return readMode == ReadMode.QUORUM ? ReadMode.QUORUM : ReadMode.LEASE;
+    }
+
     /** With another time from the call to its outcome. */
     public ClientOptions withTimeout(Duration newTimeout) {
         return new ClientOptions(

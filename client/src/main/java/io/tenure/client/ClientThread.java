@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The event loop of a client, and of those that were made of it. It ends with the last of them. Any thread. */
 final class ClientThread {
+    static final String NAME = "tenure-client";
+
     private static final long END_SECONDS_MAX = 5;
 
     private final Transport transport;
@@ -18,9 +20,21 @@ final class ClientThread {
     private final Set<Object> clients = new HashSet<>();
     private boolean hasEnded;
 
-    ClientThread(boolean nativeTransport) {
-        transport = nativeTransport ? Transport.best() : Transport.NIO;
-        group = transport.newGroup(1, new DefaultThreadFactory("tenure-client", true));
+    ClientThread(String name, boolean nativeTransport) {
+        transport = transportFor(nativeTransport);
+        group = transport.newGroup(1, new DefaultThreadFactory(name, true));
+    }
+
+    private static Transport transportFor(boolean nativeTransport) {
+        return nativeTransport ? Transport.best() : Transport.NIO;
+    }
+
+    /** This thread if it has the requested transport, otherwise a new one. Throws an {@link IllegalStateException} if it has ended. */
+    synchronized ClientThread withTransport(boolean nativeTransport) {
+        refuseIfEnded();
+        return transportFor(nativeTransport).channel().equals(transport.channel())
+                ? this
+                : new ClientThread(NAME, nativeTransport);
     }
 
     Transport transport() {
@@ -33,10 +47,14 @@ final class ClientThread {
 
     /** For one client more; throws an {@link IllegalStateException} if it has ended. */
     synchronized void join(Object client) {
+        refuseIfEnded();
+        clients.add(client);
+    }
+
+    private void refuseIfEnded() {
         if (hasEnded) {
             throw new IllegalStateException("the client was closed");
         }
-        clients.add(client);
     }
 
     /**

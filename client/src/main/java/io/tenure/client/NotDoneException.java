@@ -4,6 +4,11 @@ package io.tenure.client;
 public final class NotDoneException extends TenureException {
     private static final long serialVersionUID = 1L;
 
+    /** For code built on the client, such as a recipe, that gives up without an effect. It names no node and no term. */
+    public NotDoneException(String message) {
+        this(message, -1, -1, null);
+    }
+
     NotDoneException(String message, int node, long term, Throwable cause) {
         super(message, node, term, cause);
     }

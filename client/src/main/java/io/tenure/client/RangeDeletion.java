@@ -9,7 +9,9 @@ final class RangeDeletion {
 
     /** Returns how many it has deleted. */
     static long run(TenureClient client, KeyRange range) {
-        Scan scan = Scan.of(range).keysOnly().withReadOptions(ReadOptions.of(ReadMode.LEASE));
+        Scan scan = Scan.of(range)
+                .keysOnly()
+                .withReadOptions(ReadOptions.of(client.options().linearizableReadMode()));
         // A transaction, as keys have revisions only from the cluster's first one on.
         long startIndex = client.execute(Transaction.of()).index();
         long deleted = 0;

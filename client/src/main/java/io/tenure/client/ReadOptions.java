@@ -6,7 +6,8 @@ import java.util.Objects;
 /**
  * How one key is read.
  *
- * @param maxStaleness how old the data may be in mode {@link ReadMode#BOUNDED}; of no meaning in others
+ * @param maxStaleness how old the data may be in mode {@link ReadMode#BOUNDED}. Linearizable reads meet any bound; {@link
+ *     ReadMode#SESSION} cannot, and refuses any value but the default
  */
 public record ReadOptions(ReadMode mode, Duration maxStaleness) {
     /** What is allowed if nobody says. */
@@ -19,6 +20,10 @@ public record ReadOptions(ReadMode mode, Duration maxStaleness) {
         if (maxStaleness.compareTo(Duration.ofMillis(1)) < 0 || maxStaleness.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException(
                     "maxStaleness is " + maxStaleness.toMillis() + " ms; it must be 1 ms to 1 day");
+        }
+        if (mode == ReadMode.SESSION && !maxStaleness.equals(STALENESS_DEFAULT)) {
+            throw new IllegalArgumentException(
+                    "SESSION reads cannot obey maxStaleness; use ReadOptions.notOlderThan to bound the age of the data");
         }
     }
 

@@ -38,7 +38,7 @@ final class StatusRound {
     }
 
     static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
-        return new StatusRound(loop, addresses, false).start().thenApply(StatusRound::summary);
+        return loop.handOut(new StatusRound(loop, addresses, false).start()).thenApply(StatusRound::summary);
     }
 
     static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {

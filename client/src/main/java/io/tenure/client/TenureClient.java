@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * time have no order among themselves. Nothing takes longer than {@link ClientOptions#timeout()}.
  *
  * <p>Any number of threads may share a client; one suffices for a process. Futures complete on the client's only thread:
- * what runs there must not block, and the blocking methods refuse to be called there.
+ * a callback that blocks delays the client's other calls until it returns. The blocking methods refuse to be called there, and so do
+ * {@code join} and {@code get} of the client's incomplete futures. Cancelling a future does not cancel its call.
  */
 public final class TenureClient implements AutoCloseable {
     /**
@@ -39,26 +40,65 @@ public final class TenureClient implements AutoCloseable {
     private final ClientOptions options;
     private final ClientLoop loop;
 
-    private TenureClient(ClientOptions options, ClientThread thread) {
+    private final Object backgroundLock = new Object();
+    /** Null until it is needed. */
+    private TenureClient background;
+
+    private boolean isClosing;
+
+    private TenureClient(ClientOptions options, ClientThread thread, ClientLoop parent) {
         this.options = options;
-        loop = new ClientLoop(options, thread);
+        loop = new ClientLoop(options, thread, parent);
     }
 
     /** Makes a client, without waiting for a connection. */
     public static TenureClient connect(ClientOptions options) {
         Objects.requireNonNull(options, "options is null");
-        return new TenureClient(options, new ClientThread(options.nativeTransport()));
+        return new TenureClient(options, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
     }
 
     /**
-     * Makes a client with a session and connections of its own that shares this one's thread, and so its transport: many of them in one
+     * Makes a client with a session and connections of its own that shares this one's thread: many of them in one
      * process cost fewer wake-ups. Each is closed by itself, in any order. A callback that is slow holds up all of them, and the blocking
-     * methods of each refuse to be called there.
+     * methods of each refuse to be called there. If {@link ClientOptions#nativeTransport} asks for another transport, the new client gets
+     * a thread of its own.
      *
      * @throws IllegalStateException if all clients of the thread are closed
      */
     public TenureClient connectAnother(ClientOptions otherOptions) {
-        return new TenureClient(Objects.requireNonNull(otherOptions, "otherOptions is null"), loop.thread());
+        Objects.requireNonNull(otherOptions, "otherOptions is null");
+        return new TenureClient(otherOptions, loop.thread().withTransport(otherOptions.nativeTransport()), null);
+    }
+
+    /**
+     * Returns the client through which the recipes take, renew and release keys. It has its own thread and connections and no limit on
+     * calls in flight, so neither this client's load nor its callbacks delay it. It shares this client's other options and its {@link
+     * #sessionIndex}, starts at the first call of this method, and is closed with this client. Use it only for small, urgent calls: load
+     * or slow callbacks on it can cost the process its locks.
+     */
+    public TenureClient backgroundClient() {
+        synchronized (backgroundLock) {
+            if (isClosing) {
+                return this;
+            }
+            if (background == null || background.isClosed()) {
+                background = new TenureClient(
+                        options.withOutstanding(Integer.MAX_VALUE, Long.MAX_VALUE),
+                        new ClientThread(ClientThread.NAME + "-background", options.nativeTransport()),
+                        loop);
+            }
+            return background;
+        }
+    }
+
+    /** The options that this client was made with. */
+    public ClientOptions options() {
+        return options;
+    }
+
+    /** Whether the calling thread is the one that runs this client's callbacks, where blocking methods are refused. */
+    public boolean isCallbackThread() {
+        return loop.isCallbackThread();
     }
 
     /** Makes a client with the usual options for {@code "host:port,host:port"}. */
@@ -258,14 +298,12 @@ public final class TenureClient implements AutoCloseable {
      * @throws InvalidRequestException if there is no such node
      */
     public TransferResult transfer(int node) {
-        Call.Transfer call = startTransfer(requireNode(node));
-        return await(call.future, call::leave);
+        return await(new Call.Transfer(requireNode(node), loop.deadlineNanos()));
     }
 
     /** Has the follower lead that can best take over. */
     public TransferResult transfer() {
-        Call.Transfer call = startTransfer(-1);
-        return await(call.future, call::leave);
+        return await(new Call.Transfer(-1, loop.deadlineNanos()));
     }
 
     /** Like {@link #transfer(int)}, without waiting. */
@@ -494,6 +532,14 @@ public final class TenureClient implements AutoCloseable {
     /** Ends every call under way, each with what is known of it, closes all connections, and stops the thread unless it is shared. */
     @Override
     public void close() {
+        TenureClient started;
+        synchronized (backgroundLock) {
+            isClosing = true;
+            started = background;
+        }
+        if (started != null) {
+            started.close();
+        }
         loop.close();
     }
 
@@ -503,9 +549,8 @@ public final class TenureClient implements AutoCloseable {
     }
 
     private void refuseInCallback() {
-        if (loop.isInLoop()) {
-            throw new IllegalStateException(
-                    "a blocking call in a callback of the client; use the asynchronous methods");
+        if (loop.isCallbackThread()) {
+            throw ClientFuture.blockingInCallback();
         }
     }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,14 +19,16 @@ import java.util.function.Consumer;
 /**
  * The keys of a prefix in this process's memory, kept current by a watch on one daemon thread. It is always a state that the store has
  * had, never half a transaction, and never goes back; it lags while the cluster can't be reached or this process is paused. Keys and
- * values that are no UTF-8 are left out.
+ * values that are not UTF-8 are left out, and so are the queue keys of {@link FencedLock}.
  */
 public final class CachedView implements AutoCloseable {
     /** Keys and values as they were at that position. */
     public record Snapshot(SortedMap<String, String> values, WatchPosition position) {}
 
     private final Watch watch;
-    private final Consumer<List<KeyEntry>> listener;
+    /** Null if there is no listener. */
+    private final ListenerQueue listener;
+
     private final Worker worker;
     /** Of a listing that is not over. The worker's. */
     private final List<KeyEntry> pending = new ArrayList<>();
@@ -36,14 +39,22 @@ public final class CachedView implements AutoCloseable {
 
     /** Waits until it has all keys of the prefix. */
     public CachedView(TenureClient client, String prefix) {
-        this(client, prefix, changes -> {});
+        this(client, prefix, Optional.empty());
     }
 
-    /** The same; {@code listener} is told of later changes once the view shows them, on its thread. What it throws is logged. */
+    /**
+     * The same, with a listener that receives all later changes in order, on a thread of its own. The view shows those changes by then,
+     * and may show newer ones. Whatever the listener throws is logged. It may block: the view pauses only while 16 MiB of changes are
+     * waiting for it.
+     */
     public CachedView(TenureClient client, String prefix, Consumer<List<KeyEntry>> listener) {
-        this.listener = listener;
+        this(client, prefix, Optional.of(Objects.requireNonNull(listener, "listener is null")));
+    }
+
+    private CachedView(TenureClient client, String prefix, Optional<Consumer<List<KeyEntry>>> consumer) {
         watch = client.listAndWatch(KeyRange.prefix(prefix));
         advance();
+        listener = consumer.map(each -> new ListenerQueue(client, each)).orElse(null);
         worker = new Worker("tenure-cached-view", () -> !client.isClosed() && follow());
     }
 
@@ -62,10 +73,10 @@ public final class CachedView implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - askedNanos);
     }
 
-    private boolean follow() {
+    private boolean follow() throws InterruptedException {
         List<KeyEntry> changes = advance();
-        if (!changes.isEmpty()) {
-            listener.accept(changes);
+        if (listener != null && !changes.isEmpty()) {
+            listener.add(changes);
         }
         return true;
     }
@@ -74,7 +85,9 @@ public final class CachedView implements AutoCloseable {
         while (true) {
             long now = System.nanoTime();
             Changes next = watch.next();
-            pending.addAll(next.entries());
+            next.entries().stream()
+                    .filter(entry -> !LockQueue.isQueueKey(entry))
+                    .forEach(pending::add);
             if (next.isComplete()) {
                 List<KeyEntry> changes = List.copyOf(pending);
                 pending.clear();
@@ -99,9 +112,12 @@ public final class CachedView implements AutoCloseable {
         askedNanos = asked;
     }
 
-    /** Follows no more; what it has can still be read. */
+    /** Stops following; the view can still be read. A running listener is interrupted and awaited for up to five seconds. */
     @Override
     public void close() {
         worker.close();
+        if (listener != null) {
+            listener.close();
+        }
     }
 }

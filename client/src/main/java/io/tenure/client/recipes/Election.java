@@ -1,7 +1,6 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.KeyRange;
-import io.tenure.client.ReadMode;
 import io.tenure.client.Watch;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -20,7 +19,13 @@ public final class Election {
         this.key = key;
     }
 
-    /** Waits until this candidate leads, however long others do. It leads until {@link HeldKey#ended}; closing the result resigns. */
+    /**
+     * Waits until this candidate leads, however long others lead or the cluster is unreachable. Candidates take turns in the order of
+     * their arrival. The candidate leads until {@link HeldKey#ended}; closing the result resigns.
+     *
+     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, or the key or name is too long
+     * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
+     */
     public HeldKey campaign(String candidate) {
         return new FencedLock(keepAlive, key, candidate)
                 .acquire(ChronoUnit.FOREVER.getDuration())
@@ -29,7 +34,7 @@ public final class Election {
 
     /** Who leads; empty if nobody does. */
     public Optional<String> leader() {
-        return keepAlive.client.get(key, ReadMode.LEASE);
+        return keepAlive.client.get(key, keepAlive.client.options().linearizableReadMode());
     }
 
     /** Tells who leads, and then each change; a deletion means that nobody does. */

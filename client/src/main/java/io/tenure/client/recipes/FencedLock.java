@@ -1,27 +1,27 @@
 package io.tenure.client.recipes;
 
-import io.tenure.client.Changes;
-import io.tenure.client.KeyRange;
-import io.tenure.client.NotDoneException;
-import io.tenure.client.OutcomeUnknownException;
-import io.tenure.client.Page;
-import io.tenure.client.ReadMode;
-import io.tenure.client.ReadOptions;
-import io.tenure.client.Scan;
-import io.tenure.client.Watch;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /**
- * A lock across processes: a key that is there while somebody holds it. Its holder loses it if it is paused or cut off for longer than
- * the time to live; see {@link HeldKey} for what keeps that harmless. Neither reentrant nor fair.
+ * A lock across processes: a key that exists while somebody holds it. Its holder loses it if it is paused or cut off for longer than
+ * the time to live; see {@link HeldKey} for what keeps that harmless. It is not reentrant. Waiters are served in the order of their
+ * arrival, through queue keys under {@code __tenure/lock-queue/}.
+ *
+ * <p>Why there is at most one holder:
+ *
+ * <ol>
+ *   <li>The only way to take the lock is a transaction that creates its key if it is absent. The key's revision is the fencing token,
+ *       and each later holder gets a larger one.
+ *   <li>Every renewal and every deletion is conditional on that revision, so a delayed or retried request cannot touch the key of a
+ *       later holder. A claim whose outcome is unknown is never handed to the caller; it is settled and then deleted in the same way.
+ *   <li>{@link HeldKey#isHeld} turns false before the key can expire, because it counts less than the time to live from the moment the
+ *       last confirmed renewal was sent. It also turns false before a release is sent, and it never turns true again.
+ *   <li>The queue decides only who tries next. A lost queue key, two waiters that both believe they are first, or a client that does
+ *       not queue at all (an older SDK, {@link #tryAcquire}) can change the order, but all of them must still pass the first step.
+ * </ol>
  */
 public final class FencedLock {
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
     private final KeepAlive keepAlive;
     private final String key;
     private final String owner;
@@ -33,44 +33,26 @@ public final class FencedLock {
         this.owner = owner;
     }
 
-    /** Takes it if it is free. Closing the result gives it back. */
+    /** Takes the lock if it is free at this moment, even if others are waiting. Closing the result releases it. */
     public Optional<HeldKey> tryAcquire() {
         return keepAlive.claim(key, owner);
     }
 
     /**
-     * Waits for it, up to a second longer than {@code patience}; empty if it has not come free. Once the cluster has answered, the wait
-     * outlasts an outage, and may then take the client's time-out longer.
+     * Waits for the lock behind those that were waiting before, up to a second longer than {@code patience}. The result is empty if
+     * this caller's turn has not come by then. With no patience, this is {@link #tryAcquire}. The wait outlasts an outage, and may then
+     * take the client's timeout longer. A waiter that crashes delays those behind it for up to its time to live.
+     *
+     * @throws io.tenure.client.TenureException if the cluster is unreachable when the patience ends, or the thread is interrupted
+     * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */
     public Optional<HeldKey> acquire(Duration patience) {
-        long startNanos = System.nanoTime();
-        BooleanSupplier isPatient =
-                () -> Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) < 0;
-        Optional<HeldKey> held = tryAcquire();
-        while (held.isEmpty() && isPatient.getAsBoolean()) {
-            try {
-                awaitChange(isPatient);
-                held = tryAcquire();
-            } catch (NotDoneException | OutcomeUnknownException e) {
-                if (!isPatient.getAsBoolean()
-                        || keepAlive.isClosed()
-                        || Thread.currentThread().isInterrupted()) {
-                    throw e;
-                }
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
+        if (patience.isZero() || patience.isNegative()) {
+            return tryAcquire();
         }
-        return held;
-    }
-
-    private void awaitChange(BooleanSupplier isPatient) {
-        Page page = keepAlive.client.scan(
-                Scan.of(KeyRange.key(key)).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.SESSION)));
-        Watch watch = keepAlive.client.watch(KeyRange.key(key), page.position());
-        boolean mayBeFree = page.count() == 0;
-        while (!mayBeFree && isPatient.getAsBoolean() && !keepAlive.isClosed()) {
-            Changes changes = watch.next();
-            mayBeFree = changes.isResync() || !changes.entries().isEmpty();
+        KeyWait wait = new KeyWait(keepAlive, patience);
+        try (LockQueue queue = new LockQueue(keepAlive, key, wait)) {
+            return wait.repeat(() -> queue.advance(this::tryAcquire));
         }
     }
 }

@@ -1,17 +1,18 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.Condition;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.WriteResult;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,25 +21,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keys for as long as this process lives and reaches the cluster: each has a time to live, and all are renewed together three
- * times in it. Has one daemon thread; one suffices for a process.
+ * times in it. Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not delay them.
+ * It has one daemon thread; one KeepAlive suffices for a process.
  */
 public final class KeepAlive implements AutoCloseable {
+    /** The pause before a recipe repeats a failed request. */
+    static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How long a caller that gives up waits for its keys to be deleted. The deletion continues in the background. */
+    private static final Duration BRIEFLY = Duration.ofSeconds(1);
+
     private static final Logger log = LoggerFactory.getLogger(KeepAlive.class);
-    private static final int RENEWALS = 3;
-
-    /** Of the time to live; the rest allows for clocks that run a tenth off, this one and the leader's. */
-    private static final double TRUSTED_SHARE = 0.8;
-
-    /** What one transaction may renew, whatever the nodes' limits are. */
-    private static final int KEYS_MAX = 1000;
-
-    private static final int KEY_BYTES_MAX = 4096;
-    private static final int VALUE_BYTES_MAX = 1 << 20;
 
     final TenureClient client;
+    final TenureClient background;
     final Duration timeToLive;
-    private final Set<HeldKey> held = ConcurrentHashMap.newKeySet();
+
+    private final Renewals renewals;
+    private final Cleanup cleanup;
     private final ScheduledThreadPoolExecutor timer;
+    private volatile boolean isClosed;
 
     /**
      * Starts one. The time to live is how long others wait for a process that has died; make it several times as long as a failover.
@@ -52,138 +54,150 @@ public final class KeepAlive implements AutoCloseable {
         }
         this.client = Objects.requireNonNull(client, "client is null");
         this.timeToLive = timeToLive;
+        background = client.backgroundClient();
+        renewals = new Renewals(this);
+        cleanup = new Cleanup(this);
         timer = new ScheduledThreadPoolExecutor(
-                1,
-                work -> {
-                    Thread thread = new Thread(work, "tenure-keep-alive");
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
-        after(timeToLive.toNanos() / RENEWALS, this::renewAll);
+                1, work -> Worker.daemon("tenure-keep-alive", work), new ThreadPoolExecutor.DiscardPolicy());
+        after(renewals.periodNanos, this::tick);
     }
 
     /**
-     * Makes the key, and keeps it; empty if it is there already, or the answers came too late to trust it. If the outcome is unknown, a key that was made expires.
+     * Creates the key and keeps it. The result is empty if the key exists already, or if the responses came too late to trust them. If
+     * this method throws, a key that it may have created is deleted in the background.
      *
      * @throws IllegalStateException if this is closed
      */
     public Optional<HeldKey> claim(String key, String value) {
-        if (isClosed()) {
-            throw new IllegalStateException("the KeepAlive or its client is closed");
-        }
-        long sentNanos = System.nanoTime();
-        WriteResult result = client.execute(Transaction.when(Condition.absent(key))
-                .then(Step.set(key, value).expiringIn(timeToLive)));
-        if (!result.held()) {
-            return Optional.empty();
-        }
-        if (System.nanoTime() - sentNanos > timeToLive.toNanos() / RENEWALS) {
-            // It took so long, through a failover perhaps, that the next renewal may be too late.
-            sentNanos = System.nanoTime();
-            if (!client.execute(Transaction.when(Condition.hasRevision(key, result.revision()))
-                            .then(Step.expire(key, timeToLive)))
-                    .held()) {
+        return claim(key, value, HeldKey.Kind.EXCLUSIVE);
+    }
+
+    Optional<HeldKey> claim(String key, String value, HeldKey.Kind kind) {
+        CompletableFuture<Void> work = cleanup.begin(); // close() waits for a claim that is in flight.
+        try {
+            checkMayContinue();
+            long sentNanos = System.nanoTime();
+            WriteResult result = create(key, value);
+            if (!result.held()) {
                 return Optional.empty();
             }
+            HeldKey made = new HeldKey(this, kind, key, value, result.revision(), renewals.trustedUntil(sentNanos));
+            // After a slow claim, through a failover perhaps, the next round of renewals may be too late.
+            boolean wasSlow = System.nanoTime() - sentNanos > renewals.periodNanos;
+            return (wasSlow ? renewFirst(made, value) : Optional.of(made)).filter(this::keep);
+        } finally {
+            cleanup.finish(work);
         }
-        HeldKey made = new HeldKey(client, key, value, result.revision(), trustedUntil(sentNanos));
+    }
+
+    private WriteResult create(String key, String value) {
+        try {
+            return background.execute(Transaction.when(Condition.absent(key))
+                    .then(Step.set(key, value).expiringIn(timeToLive)));
+        } catch (OutcomeUnknownException e) {
+            awaitBriefly(cleanup.undoClaim(key, e.requestId().orElseThrow()));
+            throw e;
+        }
+    }
+
+    /** No user has seen {@code made} yet, so a new HeldKey may replace it even if it has run out by the clock. */
+    private Optional<HeldKey> renewFirst(HeldKey made, String value) {
+        long untilNanos = renewals.trustedUntil(System.nanoTime());
+        try {
+            return background
+                            .execute(Transaction.when(made.guard()).then(Step.expire(made.key, timeToLive)))
+                            .held()
+                    ? Optional.of(new HeldKey(this, made.kind, made.key, value, made.token(), untilNanos))
+                    : Optional.empty();
+        } catch (TenureException e) {
+            awaitBriefly(release(List.of(made)));
+            throw e;
+        }
+    }
+
+    private boolean keep(HeldKey made) {
         if (!made.isHeld()) {
-            log.warn("a key is given back: to make it took most of its time to live of {} ms", timeToLive.toMillis());
+            log.warn("a key is released: creating it took most of its time to live of {} ms", timeToLive.toMillis());
             made.close();
-            return Optional.empty();
-        }
-        held.add(made);
-        if (isClosed()) {
-            made.close();
-        }
-        return Optional.of(made);
-    }
-
-    boolean isClosed() {
-        return timer.isShutdown() || client.isClosed();
-    }
-
-    /** Counts from the request, as the leader's count can't have begun before. */
-    private long trustedUntil(long sentNanos) {
-        return sentNanos + (long) (timeToLive.toNanos() * TRUSTED_SHARE);
-    }
-
-    private void renewAll() {
-        long periodNanos = timeToLive.toNanos() / RENEWALS;
-        after(periodNanos, this::renewAll);
-        List<HeldKey> batch = new ArrayList<>();
-        int keyBytes = 0;
-        int valueBytes = 0;
-        for (HeldKey key : held) {
-            if (!endIfOver(key)) {
-                if (key.leftNanos() < periodNanos) {
-                    after(key.leftNanos(), () -> endIfOver(key));
-                }
-                keyBytes += key.keyBytes;
-                valueBytes += key.valueBytes;
-                if (batch.size() == KEYS_MAX || keyBytes > KEY_BYTES_MAX || valueBytes > VALUE_BYTES_MAX) {
-                    renew(batch);
-                    batch = new ArrayList<>();
-                    keyBytes = key.keyBytes;
-                    valueBytes = key.valueBytes;
-                }
-                batch.add(key);
-            }
-        }
-        renew(batch);
-        if (client.isClosed() && held.isEmpty()) {
-            timer.shutdownNow();
-        }
-    }
-
-    private boolean endIfOver(HeldKey key) {
-        if (key.isHeld()) {
             return false;
         }
-        held.remove(key);
-        key.end();
+        renewals.keys.add(made);
+        if (isClosed()) {
+            made.close();
+            throw closed();
+        }
         return true;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Both outcomes are handled.
-    private void renew(List<HeldKey> keys) {
-        if (keys.isEmpty() || client.isClosed()) {
-            return;
+    /** Throws if this is closed or the calling thread is interrupted. */
+    void checkMayContinue() {
+        if (isClosed()) {
+            throw closed();
         }
-        long untilNanos = trustedUntil(System.nanoTime());
-        List<Step> steps = keys.stream()
-                .map(key -> Step.expire(key.key, timeToLive).onlyIf(key.guard()))
-                .toList();
-        client.executeAsync(Transaction.of(steps)).whenComplete((result, failure) -> {
-            if (failure != null) {
-                log.warn("{} keys were not renewed: {}", keys.size(), failure.getMessage());
-            } else if (result.steps().isEmpty()) {
-                renew(keys); // The first answer got lost, and with it which of them were still there.
-            } else {
-                for (int i = 0; i < keys.size(); i++) {
-                    if (result.steps().get(i).skipped()) {
-                        keys.get(i).end();
-                    } else {
-                        keys.get(i).onRenewed(untilNanos);
-                    }
-                }
-            }
-        });
+        if (Thread.currentThread().isInterrupted()) {
+            throw new NotDoneException("not done: the thread was interrupted");
+        }
+    }
+
+    private static IllegalStateException closed() {
+        return new IllegalStateException("the KeepAlive or its client is closed");
+    }
+
+    boolean isClosed() {
+        return isClosed || client.isClosed() || background.isClosed();
+    }
+
+    /** Ends the keys, and only then starts to delete them. The future completes when the first attempt is over. */
+    CompletableFuture<Void> release(List<HeldKey> keys) {
+        CompletableFuture<Void> work = cleanup.begin(); // close() must find each key either held or being deleted.
+        try {
+            keys.forEach(HeldKey::end);
+            keys.forEach(renewals.keys::remove);
+            return cleanup.delete(keys);
+        } finally {
+            cleanup.finish(work);
+        }
+    }
+
+    void await(CompletableFuture<Void> deletion) {
+        await(deletion, client.options().timeout().plus(BRIEFLY));
+    }
+
+    void awaitBriefly(CompletableFuture<Void> deletion) {
+        await(deletion, BRIEFLY);
+    }
+
+    private void await(CompletableFuture<Void> deletion, Duration longest) {
+        if (!background.isCallbackThread()) {
+            Uninterruptibly.await(deletion, longest);
+        }
+    }
+
+    private void tick() {
+        after(renewals.periodNanos, this::tick);
+        renewals.renewAll();
+        if (isClosed() && renewals.keys.isEmpty()) {
+            var unused = stopAfterCleanup();
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The work throws nothing, and ends with the timer.
-    private void after(long nanos, Runnable work) {
+    void after(long nanos, Runnable work) {
         timer.schedule(work, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Gives all keys back; to be called before the client is closed. If that fails, they expire. */
+    private CompletableFuture<Void> stopAfterCleanup() {
+        return cleanup.finished().thenRun(timer::shutdownNow);
+    }
+
+    /**
+     * Releases all keys, many in each request; call it before the client is closed. It waits as {@link HeldKey#close} does and never
+     * throws. Keys that could not be deleted expire.
+     */
     @Override
     public void close() {
-        timer.shutdownNow();
-        List<HeldKey> left = held.stream().filter(HeldKey::isHeld).toList();
-        held.forEach(HeldKey::end);
-        held.clear();
-        left.forEach(HeldKey::close);
+        isClosed = true;
+        var unused = release(List.copyOf(renewals.keys));
+        await(stopAfterCleanup());
     }
 }

@@ -1,62 +1,75 @@
 package io.tenure.client.recipes;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon thread that takes one step again and again until it is closed, and outlasts a cluster that can't be reached. */
+/** A daemon thread that repeats one step until it is closed. Neither a failure of the step nor a stray interrupt ends it. */
 final class Worker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
-    private static final long RETRY_MILLIS = 200;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
     /** Blocks for a while; false if it was the last. */
     interface Task {
         boolean step() throws InterruptedException;
     }
 
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread thread;
+    private volatile boolean isClosed;
 
     Worker(String name, Task task) {
-        thread = new Thread(() -> run(task), name);
-        thread.setDaemon(true);
+        thread = daemon(name, () -> {
+            try {
+                run(task);
+            } finally {
+                ended.complete(null);
+            }
+        });
         thread.start();
     }
 
+    static Thread daemon(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
     private void run(Task task) {
-        try {
-            boolean hasFailed = false;
-            while (!closed.await(hasFailed ? RETRY_MILLIS : 0, TimeUnit.MILLISECONDS)) {
-                try {
-                    if (!task.step()) {
-                        return;
-                    }
-                    hasFailed = false;
-                } catch (RuntimeException e) {
-                    if (!hasFailed && closed.getCount() > 0) {
-                        log.warn("{} tries again", Thread.currentThread().getName(), e);
-                    }
-                    hasFailed = true;
+        boolean hasFailed = false;
+        while (continues()) {
+            try {
+                if (!task.step()) {
+                    return;
                 }
+                hasFailed = false;
+            } catch (InterruptedException e) {
+                log.debug("{} was interrupted", thread.getName(), e);
+            } catch (RuntimeException | Error e) {
+                if (!hasFailed && !isClosed) {
+                    log.warn("{} failed and will retry", thread.getName(), e);
+                }
+                hasFailed = true;
+                LockSupport.parkNanos(isClosed ? 0 : KeepAlive.RETRY_NANOS);
             }
-        } catch (InterruptedException e) {
-            log.debug("closed", e);
         }
     }
 
-    /** Waits for the end of the thread, unless that calls. */
+    /** Clears the interrupt flag first: {@link #close} sets {@link #isClosed} before it interrupts, so its request is never lost. */
+    private boolean continues() {
+        Thread.interrupted();
+        return !isClosed;
+    }
+
+    /** Interrupts the thread and waits up to five seconds for its end, unless the thread itself calls. */
     @Override
     public void close() {
-        closed.countDown();
-        if (Thread.currentThread() == thread) {
-            return;
-        }
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        isClosed = true;
+        if (Thread.currentThread() != thread) {
+            thread.interrupt();
+            Uninterruptibly.await(ended, CLOSE_WAIT);
         }
     }
 }

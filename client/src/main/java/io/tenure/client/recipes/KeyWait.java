@@ -1,0 +1,82 @@
+package io.tenure.client.recipes;
+
+import io.tenure.client.Changes;
+import io.tenure.client.KeyRange;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.Page;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.Scan;
+import io.tenure.client.Watch;
+import io.tenure.client.WatchPosition;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One thread's wait for a key, which outlasts outages until its patience is over. */
+final class KeyWait {
+    private static final Logger log = LoggerFactory.getLogger(KeyWait.class);
+
+    private final KeepAlive keepAlive;
+    private final Duration patience;
+    private final long startNanos = System.nanoTime();
+
+    KeyWait(KeepAlive keepAlive, Duration patience) {
+        this.keepAlive = keepAlive;
+        this.patience = patience;
+    }
+
+    boolean isOver() {
+        return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0;
+    }
+
+    /** Runs the attempt at least once, and until it returns a key. If the last attempt fails, its exception is thrown. */
+    Optional<HeldKey> repeat(Supplier<Optional<HeldKey>> attempt) {
+        boolean hasFailed = false;
+        while (true) {
+            keepAlive.checkMayContinue();
+            try {
+                Optional<HeldKey> held = attempt.get();
+                if (held.isPresent() || isOver()) {
+                    return held;
+                }
+                hasFailed = false;
+            } catch (NotDoneException | OutcomeUnknownException e) {
+                if (isOver() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (!hasFailed && !keepAlive.isClosed()) {
+                    log.warn("a request failed while waiting for a key; retrying: {}", e.getMessage());
+                }
+                hasFailed = true;
+                LockSupport.parkNanos(KeepAlive.RETRY_NANOS);
+            }
+        }
+    }
+
+    /** Returns true once the key may be absent, and false if the wait ends first. */
+    boolean untilAbsent(String key, BooleanSupplier endsEarly) {
+        KeyRange range = KeyRange.key(key);
+        Page page = keepAlive.background.scan(
+                Scan.of(range).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.SESSION)));
+        return page.count() == 0 || untilChanged(range, page.position(), endsEarly);
+    }
+
+    /** Returns true once the range may have changed after that position, and false if the wait ends first. */
+    boolean untilChanged(KeyRange range, WatchPosition after, BooleanSupplier endsEarly) {
+        Watch watch = keepAlive.background.watch(range, after);
+        while (!isOver() && !endsEarly.getAsBoolean()) {
+            keepAlive.checkMayContinue();
+            Changes changes = watch.next();
+            if (changes.isResync() || !changes.entries().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

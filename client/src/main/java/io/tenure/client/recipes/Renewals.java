@@ -1,0 +1,108 @@
+package io.tenure.client.recipes;
+
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.Step;
+import io.tenure.client.Transaction;
+import io.tenure.client.WriteResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The keys of a {@link KeepAlive}: renews them by their revisions, and ends those that are lost. Any thread. */
+final class Renewals {
+    private static final Logger log = LoggerFactory.getLogger(Renewals.class);
+    private static final int ROUNDS_PER_TIME_TO_LIVE = 3;
+
+    /** Of the time to live; the rest allows for clocks that run a tenth off, this one and the leader's. */
+    private static final double TRUSTED_SHARE = 0.8;
+
+    final Set<HeldKey> keys = ConcurrentHashMap.newKeySet();
+    final long periodNanos;
+
+    private final KeepAlive keepAlive;
+
+    Renewals(KeepAlive keepAlive) {
+        this.keepAlive = keepAlive;
+        periodNanos = keepAlive.timeToLive.toNanos() / ROUNDS_PER_TIME_TO_LIVE;
+    }
+
+    /** Counts from the request, as the leader's count can't have begun before. */
+    long trustedUntil(long sentNanos) {
+        return sentNanos + (long) (keepAlive.timeToLive.toNanos() * TRUSTED_SHARE);
+    }
+
+    /** Runs once in each period. */
+    void renewAll() {
+        List<HeldKey> due = new ArrayList<>();
+        for (HeldKey key : keys) {
+            if (endIfLost(key)) {
+                continue;
+            }
+            if (key.leftNanos() < periodNanos) {
+                keepAlive.after(key.leftNanos(), () -> endIfLost(key));
+            }
+            // The bound keeps requests from piling up during an outage.
+            if (key.renewalsInFlight.get() < ROUNDS_PER_TIME_TO_LIVE) {
+                key.renewalsInFlight.incrementAndGet();
+                due.add(key);
+            }
+        }
+        KeyBatches.of(due).forEach(batch -> renew(batch, true));
+    }
+
+    private boolean endIfLost(HeldKey key) {
+        boolean isLost = !key.isHeld() || (key.kind == HeldKey.Kind.PRESENCE && keepAlive.isClosed());
+        if (isLost) {
+            keys.remove(key);
+            key.end();
+        }
+        return isLost;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Both outcomes are handled.
+    private void renew(List<HeldKey> batch, boolean isFirstAttempt) {
+        List<HeldKey> held = batch.stream().filter(HeldKey::isHeld).toList();
+        if (held.isEmpty() || keepAlive.isClosed()) {
+            return;
+        }
+        long untilNanos = trustedUntil(System.nanoTime());
+        List<Step> steps = held.stream()
+                .map(key -> Step.expire(key.key, keepAlive.timeToLive).onlyIf(key.guard()))
+                .toList();
+        keepAlive.background.executeAsync(Transaction.of(steps)).whenComplete((result, failure) -> {
+            if (failure != null) {
+                onFailure(held, failure, isFirstAttempt);
+            } else if (result.steps().isEmpty()) {
+                renew(held, false); // The first response was lost, and with it which keys were still there.
+            } else {
+                onRenewed(held, result, untilNanos);
+            }
+        });
+    }
+
+    private void onFailure(List<HeldKey> batch, Throwable failure, boolean isFirstAttempt) {
+        if (isFirstAttempt && !keepAlive.isClosed()) {
+            log.warn("{} keys were not renewed: {}", batch.size(), failure.getMessage());
+        }
+        if (failure instanceof InvalidRequestException) {
+            batch.forEach(key -> key.renewalsInFlight.decrementAndGet());
+        } else {
+            keepAlive.after(Math.min(KeepAlive.RETRY_NANOS, periodNanos), () -> renew(batch, false));
+        }
+    }
+
+    private static void onRenewed(List<HeldKey> batch, WriteResult result, long untilNanos) {
+        for (int i = 0; i < batch.size(); i++) {
+            HeldKey key = batch.get(i);
+            key.renewalsInFlight.decrementAndGet();
+            if (result.steps().get(i).skipped()) {
+                key.end();
+            } else {
+                key.onRenewed(untilNanos);
+            }
+        }
+    }
+}

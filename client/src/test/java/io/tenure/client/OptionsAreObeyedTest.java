@@ -1,0 +1,85 @@
+package io.tenure.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.recipes.Election;
+import io.tenure.client.recipes.KeepAlive;
+import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.TransactionReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An option that the SDK accepts takes effect. */
+@Timeout(60)
+final class OptionsAreObeyedTest {
+    private final FakeCluster cluster = new FakeCluster(3);
+    private final ClientOptions options = ClientOptions.of(cluster.addresses());
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void aSessionReadRefusesAStalenessBound() {
+        assertThatThrownBy(() -> new ReadOptions(ReadMode.SESSION, Duration.ofMillis(100)))
+                .hasMessageStartingWith("SESSION reads cannot obey maxStaleness");
+    }
+
+    @Test
+    void aQuorumClientNeverReadsByTheLease() {
+        List<String> modes = new CopyOnWriteArrayList<>();
+        cluster.script = (node, request) -> {
+            ClientReply.Builder done = ClientReply.newBuilder().setOutcome(Outcome.DONE);
+            if (request.hasScan()) {
+                modes.add("scan " + request.getScan().getMode());
+                return done.setScan(ScanReply.getDefaultInstance());
+            }
+            if (request.hasGet()) {
+                modes.add("get " + request.getGet().getMode());
+            }
+            return request.hasTransaction()
+                    ? done.setTransaction(TransactionReply.newBuilder().setSettled(true))
+                    : null;
+        };
+        try (TenureClient client = TenureClient.connect(options.withReadMode(ReadMode.QUORUM));
+                KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(1))) {
+            assertThat(new Election(keepAlive, "leader").leader()).isEmpty();
+            client.deleteAll(KeyRange.all());
+        }
+        assertThat(modes).containsOnly("get QUORUM", "scan QUORUM");
+    }
+
+    @Test
+    void aThreadIsSharedOnlyWithClientsOfItsTransport() {
+        ClientThread nio = new ClientThread(ClientThread.NAME, false);
+        ClientThread best = nio.withTransport(true);
+        try {
+            assertThat(nio.withTransport(false)).isSameAs(nio);
+            assertThat(best.transport().channel()).isEqualTo(Transport.best().channel());
+        } finally {
+            nio.leave(this, null);
+            best.leave(this, null);
+        }
+    }
+
+    @Test
+    void theBackgroundClientSharesTheSessionAndTheLearnedAddresses() {
+        try (TenureClient client = TenureClient.connect(cluster.address(1))) {
+            client.set("a", "1");
+            cluster.kill(1);
+
+            long index = client.backgroundClient().set("b", "2").index();
+
+            assertThat(client.sessionIndex()).isEqualTo(index);
+        }
+    }
+}
