@@ -2,6 +2,7 @@ package io.tenure.bench.transactions;
 
 import io.tenure.bench.process.Await;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.KeyRange;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.FencedLock;
@@ -17,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Owners contend for a {@link FencedLock} and write under it. Some stand still past its time to live, and write then. Thread-safe. */
 final class Fencing {
+    /** Where the waiters of a lock keep their keys. */
+    static final String QUEUE_PREFIX = "__tenure/lock-queue/";
+
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(1);
 
     private final String lockKey;
@@ -80,7 +84,7 @@ final class Fencing {
 
     /** Whether no expiry is left to come. */
     boolean isFree(TenureClient client) {
-        return client.get(lockKey).isEmpty();
+        return client.get(lockKey).isEmpty() && client.count(KeyRange.prefix(QUEUE_PREFIX)) == 0;
     }
 
     /** Each guarded write names the newest change of the lock before it. */

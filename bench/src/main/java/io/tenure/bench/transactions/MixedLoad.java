@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Loads side by side, on keys of their own: a counter, two locks, two keys that change together, and deletes and compare-and-set on a few keys; and watchers of them all. One thread controls it.
@@ -217,7 +218,8 @@ public final class MixedLoad implements AutoCloseable {
      * @param history of all that others wrote
      */
     public List<String> problems(LogArchive archive, History history) throws IOException, InterruptedException {
-        return Judgement.problems(cluster, archive, history, patience, key -> key.startsWith(PREFIX), this::judge);
+        Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(Fencing.QUEUE_PREFIX);
+        return Judgement.problems(cluster, archive, history, patience, isOwnKey, this::judge);
     }
 
     private List<String> judge(LogText log) {
