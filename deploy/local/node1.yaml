@@ -1,4 +1,4 @@
-# Node 1 of a cluster of three on one machine; node0.yaml explains each setting, and those that are left out here.
+# Sample settings for node 1 of a three-node cluster on one machine. node0.yaml explains every setting.
 nodeId: 1
 clusterId: local
 members:

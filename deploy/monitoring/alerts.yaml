@@ -1,7 +1,7 @@
-# Alert rules for Prometheus; name this file under rule_files. They take one job for each cluster, with "tenure" in its name, whose
-# targets are the HTTP ports of all members. bench/alerts.sh fires each of them.
+# Prometheus alert rules for Tenure. List this file under rule_files. The rules expect one job for each cluster, with "tenure" in its
+# name and the HTTP ports of all members as targets. docs/monitoring.md explains each alert, and bench/alerts.sh tests them.
 #
-# What the first group watches, and its names, follow the alerts of etcd's monitoring mixin (contrib/mixin of etcd-io/etcd).
+# The names and conditions in the first group follow etcd's monitoring mixin (contrib/mixin in etcd-io/etcd).
 groups:
   - name: tenure-cluster
     rules:
@@ -10,73 +10,73 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} does not answer."
-          description: "The cluster can lose one member less. Start the node; if its folder was lost or replaced, have it rejoin first."
+          summary: "Member {{ $labels.instance }} of {{ $labels.job }} is not responding."
+          description: "The cluster tolerates one failure fewer. Start the node. If its data directory was lost or replaced, run tenure rejoin first."
 
       - alert: TenureInsufficientMembers
         expr: avg by (job) (up{job=~".*tenure.*"}) <= 0.5
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No majority of {{ $labels.job }} answers."
-          description: "Without a majority there are no writes and no linearizable reads. Bring members back; leave those that run alone."
+          summary: "Cluster {{ $labels.job }} has lost its majority."
+          description: "Writes and linearizable reads fail without a majority. Start the stopped members. Do not restart the running ones."
 
       - alert: TenureNoLeader
         expr: tenure_server_has_leader == 0 unless tenure_repairing == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} knows no leader."
-          description: "If others know one, this node is cut off or still reads its files. Its /readyz and its log tell which."
+          summary: "Member {{ $labels.instance }} of {{ $labels.job }} has no leader."
+          description: "If other members have a leader, this node is cut off or is still loading its data. Check its /readyz and its log."
 
       - alert: TenureHighNumberOfLeaderChanges
         expr: max by (job) (increase(tenure_server_leader_changes_seen_total[15m])) > 4
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.job }} has had {{ $value | printf "%.0f" }} leaders in a quarter of an hour.'
-          description: "Transfers count, too. dump.txt tells the reason for each election: look for pauses, a slow disk or lost packets."
+          summary: 'Cluster {{ $labels.job }} had {{ $value | printf "%.0f" }} leader changes in 15 minutes.'
+          description: "Leadership transfers count too. dump.txt records the reason for each election. Look for pauses, a slow disk or packet loss."
 
       - alert: TenureHighNumberOfFailedProposals
         expr: sum by (job) (rate(tenure_server_proposals_failed_total[5m])) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.job }} fails {{ $value | printf "%.1f" }} writes a second.'
-          description: "The leader refuses them, or can't tell their outcome. tenure_requests_total tells which."
+          summary: 'In cluster {{ $labels.job }}, {{ $value | printf "%.1f" }} writes per second are failing.'
+          description: "The leader refuses these writes or cannot determine their outcome. Check tenure_requests_total by outcome."
 
-      # Regions may be 300 ms apart. Within one data centre, 0.064 is a better bound.
+      # This threshold allows for regions that are 300 ms apart. Within one data center, use 0.064.
       - alert: TenureMemberCommunicationSlow
         expr: histogram_quantile(0.99, rate(tenure_network_peer_round_trip_time_seconds_bucket[5m])) > 0.512
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Round trips from {{ $labels.instance }} to node {{ $labels.To }} take up to {{ $value | humanizeDuration }}."
-          description: "The network between them is slow, or one of the two stands still now and then."
+          summary: "The p99 round-trip time from {{ $labels.instance }} to node {{ $labels.To }} is {{ $value | humanizeDuration }}."
+          description: "The network between the two nodes is slow, or one of them pauses. Check tenure_clock_pause_seconds on both."
 
       - alert: TenureHighFsyncDurations
         expr: histogram_quantile(0.99, rate(tenure_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.256
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Forcing the log takes up to {{ $value | humanizeDuration }} on {{ $labels.instance }}."
-          description: "Writes wait for the disks of a majority. A leader whose disk takes longer than diskDeadlineMillis gives up office."
+          summary: "The p99 fsync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}."
+          description: "Every write waits for an fsync on a majority. A leader steps down if a disk write takes longer than limits.diskDeadlineMillis."
 
       - alert: TenureDatabaseQuotaLowSpace
         expr: tenure_mvcc_db_total_size_in_bytes / tenure_server_quota_backend_bytes > 0.9
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Keys and values take {{ $value | humanizePercentage }} of the memory that they may on {{ $labels.instance }}."
-          description: "When it is used up, writes that add data are refused. Delete keys, or give one node after the other a larger heap."
+          summary: "Keys and values use {{ $value | humanizePercentage }} of their memory limit on {{ $labels.instance }}."
+          description: "At the limit, the cluster refuses writes that add data. Delete keys, or raise the heap size on one node at a time."
 
       - alert: TenureExcessiveDatabaseGrowth
         expr: predict_linear(tenure_mvcc_db_total_size_in_bytes[2h], 6 * 3600) > tenure_server_quota_backend_bytes
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "At this rate the memory for keys and values on {{ $labels.instance }} is used up within six hours."
-          description: "Find out who writes, or give one node after the other a larger heap."
+          summary: "At the current growth rate, keys and values will reach their memory limit on {{ $labels.instance }} within six hours."
+          description: "Find the client that adds the data, or raise the heap size on one node at a time."
 
   - name: tenure-node
     rules:
@@ -85,46 +85,46 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Members of {{ $labels.job }} can't send to node {{ $labels.To }}."
-          description: "If that node runs, its peer port is cut off or it is refused; the logs of both sides say why."
+          summary: "Members of {{ $labels.job }} cannot send to node {{ $labels.To }}."
+          description: "If that node is running, its peer port is unreachable or the connection is refused. The logs of both sides give the reason."
 
       - alert: TenureMemberBehind
         expr: tenure_server_proposals_applied_total < on (job) group_left max by (job) (tenure_server_proposals_committed_total offset 1m)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not applied what {{ $labels.job }} committed a minute ago."
-          description: "It can't take over, and commits depend on the others. Its /status tells of trouble with disk or memory."
+          summary: "Member {{ $labels.instance }} of {{ $labels.job }} is more than a minute behind."
+          description: "It cannot become the leader, and commits depend on the other members. Check its /status for a disk or memory problem."
 
       - alert: TenureDiskFull
         expr: tenure_disk_full == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes no writes, or only deletions."
-          description: "Make room, or raise limits.dataBytesMax. A node that has room again goes on by itself."
+          summary: "The disk of {{ $labels.instance }} is full. The node accepts no writes, or only deletions."
+          description: "Free some disk space, or raise limits.dataBytesMax if it is set. The node resumes automatically when it has free space."
 
       - alert: TenureRepairing
         expr: tenure_repairing == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has damaged files, and takes no part until they are mended."
-          description: "It needs the other members for that, and no restart. Its log names the file; think of replacing the disk."
+          summary: "Member {{ $labels.instance }} has corrupt files and does not serve until they are repaired."
+          description: "The node repairs them from the other members. Do not restart it. Its log names the files. Consider replacing the disk."
 
       - alert: TenureLeaseGaps
         expr: sum by (job) (increase(tenure_lease_gaps_total{cause="expired"}[15m])) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'The lease of {{ $labels.job }} ran out {{ $value | printf "%.0f" }} times in a quarter of an hour.'
-          description: "No majority renewed it in time, so reads waited for one, or were refused. Look for pauses, or take a longer lease."
+          summary: 'The leader lease of {{ $labels.job }} expired {{ $value | printf "%.0f" }} times in 15 minutes.'
+          description: "A majority did not renew the lease in time, so reads were delayed or refused. Look for pauses, or raise leaseMillis."
 
-      # Pauses above 0.256 s: most of a lease of the profile lan.
+      # This counts pauses over 0.256 s, which is most of a lease in the profile lan.
       - alert: TenureLongPauses
         expr: increase(tenure_clock_pause_seconds_count[15m]) - ignoring (le) increase(tenure_clock_pause_seconds_bucket{le="0.256"}[15m]) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} stood still {{ $value | printf "%.0f" }} times in a quarter of an hour.'
-          description: "The garbage collector (tenure_gc_seconds_total), swapping, or a machine with too much to do."
+          summary: 'Member {{ $labels.instance }} had {{ $value | printf "%.0f" }} long pauses in 15 minutes.'
+          description: "Check for garbage collection (tenure_gc_seconds_total), swapping, or an overloaded machine."
