@@ -54,7 +54,7 @@ cluster_id=tenure
 profile=geo
 bind=""
 settings=""
-# With these G1 has little to copy in a pause, however much a node holds (docs/operations.md).
+# With these G1 has little to copy in a pause, however much a node holds (docs/production-checklist.md).
 short_pauses="-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10"
 # With these the compiler is done in a third of the time, its code is no slower, and loading classes causes no full collection.
 warm_soon="-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"

@@ -13,8 +13,23 @@ import java.util.regex.Pattern;
 /** Whether command lines name files and options that exist. Asks each Java program for its help, once. */
 final class CommandLines {
     /** Programs that are not ours. */
-    private static final Set<String> FOREIGN =
-            Set.of("cd", "git", "mvn", "grep", "cmp", "awk", "tail", "curl", "redis-cli");
+    private static final Set<String> FOREIGN = Set.of(
+            "cd",
+            "git",
+            "mvn",
+            "grep",
+            "cmp",
+            "awk",
+            "tail",
+            "curl",
+            "redis-cli",
+            "cp",
+            "docker",
+            "ln",
+            "mkdir",
+            "systemctl",
+            "tar",
+            "useradd");
 
     /** Folders that exist once a cluster has run. */
     private static final String DATA = "assignment/";
@@ -29,7 +44,11 @@ final class CommandLines {
 
     /** What is wrong with it, variables before it aside; empty if nothing is. */
     String problem(String typed) throws IOException, InterruptedException {
-        String line = typed.replaceFirst("^([A-Z_]+=(\"[^\"]*\"|\\S*) )+", "");
+        String line = typed.replaceFirst("^([A-Z_]+=(\"[^\"]*\"|\\S*) )+", "")
+                .replaceFirst("^sudo (-u \\w+ )?", "")
+                // The launchers of the release archive run these jars.
+                .replaceFirst("^(\\S*bin/)?tenure ", "java -jar node/target/node.jar ")
+                .replaceFirst("^(\\S*bin/)?kv ", "java -jar client/target/kv.jar ");
         List<String> words = List.of(line.replaceAll("[\\[\\]|]", " ").strip().split("\\s+"));
         if (FOREIGN.contains(words.get(0))) {
             return "";
@@ -52,7 +71,9 @@ final class CommandLines {
             if (argument.startsWith("-") && !mentions(help, argument)) {
                 return "no option " + argument + " in: " + help;
             }
-            if (argument.contains("/") && !argument.startsWith(DATA) && !Files.exists(Readme.ROOT.resolve(argument))) {
+            // An absolute path names a file on the reader's machine.
+            boolean isInRepository = argument.contains("/") && !argument.startsWith("/") && !argument.startsWith(DATA);
+            if (isInRepository && !Files.exists(Readme.ROOT.resolve(argument))) {
                 return "there is no file " + argument;
             }
         }

@@ -17,11 +17,16 @@ public record Readme(List<String> lines) {
             "README.md",
             "docs/clients.md",
             "docs/commands.md",
+            "docs/configuration.md",
+            "docs/deployment.md",
+            "docs/failures.md",
             "docs/http.md",
-            "docs/measurements.md",
-            "docs/operations.md",
+            "docs/monitoring.md",
+            "docs/performance.md",
+            "docs/production-checklist.md",
             "docs/redis.md",
             "docs/regions.md",
+            "docs/upgrading.md",
             "deploy/gcp/README.md");
 
     private static final String FENCE = "```";
@@ -56,7 +61,8 @@ public record Readme(List<String> lines) {
     List<String> commands() {
         List<String> commands = new ArrayList<>();
         String block = null;
-        for (String line : lines) {
+        for (String indented : lines) {
+            String line = indented.strip(); // The steps of a procedure have indented blocks.
             if (line.startsWith(FENCE)) {
                 block = block == null ? line.substring(FENCE.length()) : null;
             } else if (block == null) {

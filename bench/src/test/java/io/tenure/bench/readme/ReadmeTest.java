@@ -87,7 +87,7 @@ final class ReadmeTest {
         for (String file : Readme.FILES) {
             String text = String.join("\n", Readme.read(file).lines());
             Path folder = Readme.ROOT.resolve(file).getParent();
-            Matcher link = Pattern.compile("\\]\\(([^)#]+)\\)").matcher(text);
+            Matcher link = Pattern.compile("\\]\\(([^)#]+)(#[^)]*)?\\)").matcher(text);
             assertThat(link.results().map(match -> match.group(1)).filter(target -> !target.contains("://")))
                     .isNotEmpty()
                     .allSatisfy(target -> assertThat(folder.resolve(target)).exists());
