@@ -35,6 +35,9 @@ public final class Format {
         if (entry.session() != Entry.NO_SESSION && !SessionTag.isJudged(entry.session())) {
             return FIRST;
         }
+        if (SessionTag.isJudged(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
+            return LATEST; // Too long to parse for each message. Transactions only ever follow the format upgrade.
+        }
         LineParser parser = new LineParser();
         return parser.tryParse(entry) ? parser.format() : LATEST;
     }

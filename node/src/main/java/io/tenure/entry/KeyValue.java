@@ -12,10 +12,12 @@ import java.util.OptionalLong;
  * eight each, the key, the value, both unescaped. A class of its own would be one more object and one more place in memory to go to.
  */
 public final class KeyValue {
+    /** A longer value is never a {@link #number}. */
+    public static final int NUMBER_BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
+
     private static final int REVISION = Integer.BYTES;
     private static final int DEADLINE = REVISION + Long.BYTES;
     private static final int KEY_START = DEADLINE + Long.BYTES;
-    private static final int NUMBER_BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);

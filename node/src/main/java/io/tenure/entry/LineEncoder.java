@@ -16,7 +16,7 @@ public final class LineEncoder {
     private static final int COUNT_INITIAL = 256;
 
     private final GrowingBytes text;
-    private final SmallWrites escapes;
+    private final FieldEncoder fields;
     private byte[] scratch = new byte[BYTES_INITIAL];
     private long[] terms = new long[COUNT_INITIAL];
     private byte[] tags = new byte[COUNT_INITIAL * TaggedLines.TAG_BYTES];
@@ -25,7 +25,7 @@ public final class LineEncoder {
     /** Makes an encoder with an empty batch. */
     public LineEncoder() {
         text = GrowingBytes.allocate(BYTES_INITIAL);
-        escapes = new SmallWrites(text);
+        fields = new FieldEncoder(text);
     }
 
     /** A NO-OP that opens {@code term}. */
@@ -100,39 +100,92 @@ public final class LineEncoder {
 
     /** Adds the line that makes these changes: a NO-OP for none, a TXN for several. Only after the switch of formats. */
     public void append(List<Change> changes, long sessionTag, long number, long term) {
-        requireTerm(term);
-        long keyHash;
-        if (changes.size() == 1) {
-            keyHash = KeyValue.keyHash(changes.get(0).keyValue());
-        } else {
-            keyHash = changes.isEmpty() ? KeyHash.NONE : Entry.MANY_KEYS;
-            appendWord((changes.isEmpty() ? Operation.NO_OP : Operation.TXN).start());
-        }
-        for (Change change : changes) {
-            appendChange(change.operation(), change.keyValue());
-        }
-        endLine(keyHash, sessionTag, number, term);
+        beginLine(changes, sessionTag, number, term).appendSome(Integer.MAX_VALUE);
     }
 
-    private void appendChange(Operation operation, byte[] keyValue) {
-        appendWord(operation.start());
-        appendField(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
-        long deadlineMillis = KeyValue.deadlineMillis(keyValue);
-        if (operation == Operation.SET) {
-            appendField(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
-            if (deadlineMillis > 0) {
-                appendWord(Operation.UNTIL);
+    /** Begins the same line, to be appended in steps. Nothing else may be done with the encoder until it is finished, but {@link #begin}. */
+    public OpenLine beginLine(List<Change> changes, long sessionTag, long number, long term) {
+        requireTerm(term);
+        if (changes.size() != 1) {
+            appendWord((changes.isEmpty() ? Operation.NO_OP : Operation.TXN).start());
+        }
+        return new OpenLine(changes, sessionTag, number, term);
+    }
+
+    /** A line of which a part has been appended. */
+    public final class OpenLine {
+        private final List<Change> changes;
+        private final long sessionTag;
+        private final long number;
+        private final long term;
+        private int changesDone;
+
+        /** The position in the next change's {@link KeyValue}; 0 before its key is written. */
+        private int at;
+
+        private OpenLine(List<Change> changes, long sessionTag, long number, long term) {
+            this.changes = changes;
+            this.sessionTag = sessionTag;
+            this.number = number;
+            this.term = term;
+        }
+
+        /** Appends about so many bytes of keys and values. Returns true when that has finished the line, which ends its use. */
+        public boolean appendSome(int bytes) {
+            for (int left = bytes; changesDone < changes.size(); ) {
+                if (left <= 0) {
+                    return false;
+                }
+                left -= appendNext(changes.get(changesDone), left);
+            }
+            long keyHash = changes.size() == 1
+                    ? KeyValue.keyHash(changes.get(0).keyValue())
+                    : changes.isEmpty() ? KeyHash.NONE : Entry.MANY_KEYS;
+            endLine(keyHash, sessionTag, number, term);
+            return true;
+        }
+
+        /** Returns how many bytes of the change it has consumed. */
+        private int appendNext(Change change, int valueBytesMax) {
+            byte[] keyValue = change.keyValue();
+            int from = at;
+            if (at == 0) {
+                at = KeyValue.valueStart(keyValue);
+                appendWord(change.operation().start());
+                appendField(keyValue, KeyValue.keyStart(), at);
+            }
+            int end = change.operation().hasValue() ? keyValue.length : at;
+            if (at < end) {
+                at = fields.appendPart(keyValue, at, at + Math.min(end - at, valueBytesMax), end);
+            } else if (change.operation().hasValue()) {
+                fields.append(keyValue, end, end);
+            }
+            int consumed = at - from;
+            if (at == end) {
+                endChange(change.operation(), KeyValue.deadlineMillis(keyValue));
+                changesDone++;
+                at = 0;
+            }
+            return consumed;
+        }
+
+        private void endChange(Operation operation, long deadlineMillis) {
+            if (operation == Operation.SET) {
+                text.write((byte) ' ');
+                if (deadlineMillis > 0) {
+                    appendWord(Operation.UNTIL);
+                    text.writeDecimal(deadlineMillis).write((byte) ' ');
+                }
+            } else if (operation == Operation.EXPIRE) {
                 text.writeDecimal(deadlineMillis).write((byte) ' ');
             }
-        } else if (operation == Operation.EXPIRE) {
-            text.writeDecimal(deadlineMillis).write((byte) ' ');
         }
     }
 
     /** Any bytes as they stand in a line; forgets a batch that was not finished. */
     public byte[] escape(byte[] bytes, int from, int to) {
         begin();
-        appendEscaped(bytes, from, to, true);
+        fields.append(bytes, from, to);
         byte[] escaped = text.toByteArray();
         begin();
         return escaped;
@@ -145,7 +198,7 @@ public final class LineEncoder {
     }
 
     private void appendField(byte[] bytes, int from, int to) {
-        appendEscaped(bytes, from, to, true);
+        fields.append(bytes, from, to);
         text.write((byte) ' ');
     }
 
@@ -194,60 +247,19 @@ public final class LineEncoder {
             array = scratch;
             at = 0;
         }
-        appendEscaped(array, at, at + length, false);
+        if (!fields.append(array, at, at + length)) {
+            throw new IllegalArgumentException(
+                    "byte " + (firstMalformed(array, at, at + length) - at) + " starts no well-formed UTF-8");
+        }
         text.write((byte) ' ');
         return isKey ? KeyHash.of(array, at, length) : KeyHash.NONE;
     }
 
-    private void appendEscaped(byte[] source, int start, int end, boolean takesAnyBytes) {
-        if (start == end) {
-            text.write((byte) '\\').write((byte) 'e');
-            return;
+    private static int firstMalformed(byte[] source, int start, int end) {
+        int at = start;
+        while (LineFormat.codePointAt(source, at, end) != LineFormat.INVALID) {
+            at += LineFormat.utf8Length(LineFormat.codePointAt(source, at, end));
         }
-        int plainEnd = LineFormat.endOfPlain(source, start, end);
-        if (plainEnd == end) {
-            text.write(source, start, end - start);
-            return;
-        }
-        int copied = start;
-        for (int at = plainEnd; at < end; ) {
-            int codePoint = LineFormat.codePointAt(source, at, end);
-            if (codePoint == LineFormat.INVALID && takesAnyBytes) {
-                escapes.write(source, copied, at - copied);
-                escapes.write((byte) '\\')
-                        .write((byte) 'x')
-                        .write(LineFormat.HEX[(source[at] >> 4) & 0xf])
-                        .write(LineFormat.HEX[source[at] & 0xf]);
-                copied = at + 1;
-                at = LineFormat.endOfPlain(source, copied, end);
-                continue;
-            }
-            if (codePoint == LineFormat.INVALID) {
-                escapes.flush();
-                throw new IllegalArgumentException("byte " + (at - start) + " starts no well-formed UTF-8");
-            }
-            int next = at + LineFormat.utf8Length(codePoint);
-            char letter = LineFormat.escapeLetter(codePoint);
-            if (letter != 0 || LineFormat.needsHex(codePoint)) {
-                escapes.write(source, copied, at - copied);
-                copied = next;
-                appendEscape(codePoint, letter);
-            }
-            at = LineFormat.endOfPlain(source, next, end);
-        }
-        escapes.write(source, copied, end - copied);
-        escapes.flush();
-    }
-
-    private void appendEscape(int codePoint, char letter) {
-        escapes.write((byte) '\\');
-        if (letter != 0) {
-            escapes.write((byte) letter);
-            return;
-        }
-        escapes.write((byte) 'u');
-        for (int shift = 12; shift >= 0; shift -= 4) {
-            escapes.write(LineFormat.HEX[codePoint >> shift & 0xf]);
-        }
+        return at;
     }
 }

@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -37,6 +38,16 @@ public final class LineFormat {
     private static final long EACH = 0x0101010101010101L;
 
     private static final long HIGH_BITS = 0x8080808080808080L;
+
+    /** By byte, its value as a lower-case hex digit, or {@link #INVALID}. */
+    private static final byte[] DIGITS = new byte[256];
+
+    static {
+        Arrays.fill(DIGITS, (byte) INVALID);
+        for (int digit = 0; digit < HEX.length; digit++) {
+            DIGITS[HEX[digit]] = (byte) digit;
+        }
+    }
 
     private LineFormat() {}
 
@@ -199,6 +210,19 @@ public final class LineFormat {
         boolean overlong = codePoint < (length == 3 ? 0x800 : length == 4 ? 0x10000 : 0x80);
         boolean surrogate = codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
         return overlong || surrogate || codePoint > Character.MAX_CODE_POINT ? INVALID : codePoint;
+    }
+
+    /** The number that two or four lower-case hex digits spell; {@link #INVALID} if they are none, or reach beyond {@code end}. */
+    static int hex(byte[] bytes, int from, int digits, int end) {
+        if (from + digits > end) {
+            return INVALID;
+        }
+        int number = 0;
+        for (int at = from; at < from + digits; at += 2) {
+            // A wrong digit sets the sign, which no later shift removes.
+            number = number << 8 | DIGITS[bytes[at] & 0xff] << 4 | DIGITS[bytes[at + 1] & 0xff];
+        }
+        return Math.max(number, INVALID);
     }
 
     /** Bytes that a valid code point takes in UTF-8. */

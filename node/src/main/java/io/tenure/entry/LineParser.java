@@ -11,25 +11,30 @@ import java.util.stream.Stream;
  * for; confined to one thread. Answers are about the line parsed last, whose array must not have changed since.
  */
 public final class LineParser {
-    private static final int BYTES_INITIAL = 256;
-
-    private static final int BYTE_ESCAPE_BYTES = 4;
     private static final Operation[] OPERATIONS = Operation.values();
 
-    private final GrowingBytes unescaped;
-    private byte[] hashed = new byte[BYTES_INITIAL];
+    /** {@link #decodeSome} does so many bytes of a line at a time. A shorter line is not worth preparing. */
+    public static final int STEP_BYTES = 32 << 10;
 
-    private final byte[] escapedBytes = new byte[4];
+    private final FieldDecoder decoder = new FieldDecoder();
+
+    /** What {@link #decodeSome} is working on or has finished; null once another line is parsed. */
+    private DecodedLine prepared;
+
     private byte[] line;
     private int start;
     private int operationEnd;
     private int keyStart;
     private int keyEnd;
-    private boolean keyEscaped;
+    private int keyLength;
     private int valueStart;
     private int valueEnd;
-    private boolean valueEscaped;
-    private boolean fieldEscaped;
+    private int valueLength;
+
+    /** Whether key and value are in the decoder's buffer, one after the other, rather than in the line. */
+    private boolean isDecoded;
+
+    private int decodedStart;
     private int lineFeedAt;
     private int termStart;
     private int format;
@@ -42,9 +47,7 @@ public final class LineParser {
     private long term;
 
     /** Makes a parser that has parsed nothing yet. */
-    public LineParser() {
-        unescaped = GrowingBytes.allocate(BYTES_INITIAL);
-    }
+    public LineParser() {}
 
     /**
      * Parses one whole line.
@@ -53,13 +56,39 @@ public final class LineParser {
      * @throws MalformedLineException if it is not one
      */
     public void parse(byte[] bytes, int offset, int length) {
+        prepared = null;
         parse(bytes, offset, length, true);
+    }
+
+    /**
+     * Parses the line of an entry. That is quick, however long the line is, if {@link #decodeSome} has finished with it.
+     *
+     * @throws MalformedLineException if it is malformed
+     */
+    public void parse(Entry entry) {
+        prepared = prepared != null && prepared.isOf(entry) && prepared.isComplete() ? prepared : null;
+        parse(entry.bytes(), entry.offset(), entry.length(), true);
+    }
+
+    /**
+     * Does the next part of the work of {@link #parse(Entry)}, and returns whether only a little is left. A binary value of 1 MiB takes
+     * too long for one turn of the thread that renews the lease. It ends the validity of answers about the line parsed last, and starts
+     * again if another line was parsed in between.
+     */
+    public boolean decodeSome(Entry entry) {
+        if (entry.length() <= STEP_BYTES) {
+            return true;
+        }
+        if (prepared == null || !prepared.isOf(entry)) {
+            prepared = new DecodedLine(entry, decoder);
+        }
+        return prepared.decodeSome(STEP_BYTES);
     }
 
     /** Parses the line of an entry; false if it is none. For those who may see it before the applier does, which stops the node then. */
     public boolean tryParse(Entry entry) {
         try {
-            parse(entry.bytes(), entry.offset(), entry.length());
+            parse(entry);
             return true;
         } catch (MalformedLineException e) {
             return false;
@@ -72,6 +101,7 @@ public final class LineParser {
      * @throws MalformedLineException if it is not one
      */
     public void parseValue(byte[] bytes, int offset, int length) {
+        prepared = null;
         parse(bytes, offset, length, false);
         if (operation != Operation.SET || format != Format.FIRST) {
             throw malformed(offset, "not \"SET <key> <value>\"");
@@ -133,11 +163,9 @@ public final class LineParser {
     private void parseChange(Operation found, int from, boolean endsLine) {
         change = found;
         keyStart = from + found.start().length();
-        keyEnd = parseField(keyStart, lineFeedAt, false, "key");
-        keyEscaped = fieldEscaped;
-        valueStart = found.hasValue() ? keyEnd + 1 : keyEnd;
-        valueEnd = found.hasValue() ? parseField(valueStart, lineFeedAt, endsLine, "value") : keyEnd;
-        valueEscaped = found.hasValue() && fieldEscaped;
+        if (prepared == null || !takePrepared(found.hasValue())) {
+            parseFields(found.hasValue(), endsLine);
+        }
         operationEnd = valueEnd;
         deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
         if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
@@ -148,6 +176,34 @@ public final class LineParser {
                 throw malformed(valueEnd + 1, "UNTIL 0 is not written");
             }
         }
+    }
+
+    private void parseFields(boolean hasValue, boolean endsLine) {
+        prepared = null;
+        isDecoded = false;
+        decodedStart = 0;
+        keyEnd = keyStart;
+        keyEnd = parseField(keyStart, lineFeedAt, false, "key");
+        keyLength = isDecoded ? decoder.size() : keyEnd - keyStart;
+        valueStart = hasValue ? keyEnd + 1 : keyEnd;
+        valueEnd = hasValue ? parseField(valueStart, lineFeedAt, endsLine, "value") : keyEnd;
+        valueLength = isDecoded ? decoder.size() - keyLength : valueEnd - valueStart;
+    }
+
+    /** Returns false if the line ends too early. */
+    private boolean takePrepared(boolean hasValue) {
+        int key = prepared.fieldAt(keyStart);
+        int last = key >= 0 && hasValue ? prepared.fieldAt(prepared.lineEnd(key) + 1) : key;
+        if (last < 0) {
+            return false;
+        }
+        isDecoded = true;
+        decodedStart = prepared.decodedStart(key);
+        keyLength = prepared.decodedStart(key + 1) - decodedStart;
+        valueLength = prepared.decodedStart(last + 1) - decodedStart - keyLength;
+        valueEnd = prepared.lineEnd(last);
+        format = decoder.isBinary() ? Format.LATEST : format;
+        return true;
     }
 
     private long parseNextNumber(String name) {
@@ -216,41 +272,50 @@ public final class LineParser {
 
     /** Key of a write. */
     public String key() {
-        return field(keyStart, keyEnd, keyEscaped);
+        return new String(fields(), keyOffset(), keyLength, StandardCharsets.UTF_8);
     }
 
     /** Value of a write; empty if its operation has none. */
     public String value() {
-        return field(valueStart, valueEnd, valueEscaped);
+        return new String(fields(), valueOffset(), valueLength, StandardCharsets.UTF_8);
+    }
+
+    /** The length of the unescaped value, in bytes. */
+    public int valueLength() {
+        return valueLength;
     }
 
     /** Key and value of a write as a {@link KeyValue}. */
     public byte[] keyValue() {
-        if (!keyEscaped && !valueEscaped) {
-            byte[] plain = KeyValue.withRoom(keyEnd - keyStart, valueEnd - valueStart);
-            System.arraycopy(line, keyStart, plain, KeyValue.keyStart(), keyEnd - keyStart);
-            System.arraycopy(line, valueStart, plain, KeyValue.valueStart(plain), valueEnd - valueStart);
-            return KeyValue.stamp(plain, 0, deadlineMillis);
-        }
-        unescaped.cutTo(0);
-        unescape(keyStart, keyEnd);
-        int keyLength = unescaped.size();
-        unescape(valueStart, valueEnd);
-        int length = unescaped.size();
-        byte[] made = KeyValue.withRoom(keyLength, length - keyLength);
-        unescaped.copyTo(made, KeyValue.keyStart());
+        byte[] made = KeyValue.withRoom(keyLength, valueLength);
+        System.arraycopy(fields(), keyOffset(), made, KeyValue.keyStart(), keyLength);
+        System.arraycopy(fields(), valueOffset(), made, KeyValue.valueStart(made), valueLength);
         return KeyValue.stamp(made, 0, deadlineMillis);
     }
 
-    /** Hands over key and value of a write whose key has this hash; without a copy where nothing is escaped. */
+    /** Hands over key and value of a write whose key has this hash, without a copy. */
     public void giveKeyValue(long keyHash, KeyValueSink sink) {
-        if (!keyEscaped && !valueEscaped) {
-            sink.set(keyHash, line, keyStart, keyEnd, valueStart, valueEnd, deadlineMillis);
-            return;
-        }
-        byte[] made = keyValue();
-        int keyValueStart = KeyValue.valueStart(made);
-        sink.set(keyHash, made, KeyValue.keyStart(), keyValueStart, keyValueStart, made.length, deadlineMillis);
+        sink.set(
+                keyHash,
+                fields(),
+                keyOffset(),
+                keyOffset() + keyLength,
+                valueOffset(),
+                valueOffset() + valueLength,
+                deadlineMillis);
+    }
+
+    /** The array that holds the unescaped key and value. */
+    private byte[] fields() {
+        return isDecoded ? decoder.bytes() : line;
+    }
+
+    private int keyOffset() {
+        return isDecoded ? decodedStart : keyStart;
+    }
+
+    private int valueOffset() {
+        return isDecoded ? decodedStart + keyLength : valueStart;
     }
 
     /** The hash that the tag of this line has. */
@@ -260,17 +325,7 @@ public final class LineParser {
 
     /** {@link KeyHash} of the key. */
     public long changedKeyHash() {
-        if (!keyEscaped) {
-            return KeyHash.of(line, keyStart, keyEnd - keyStart);
-        }
-        unescaped.cutTo(0);
-        unescape(keyStart, keyEnd);
-        int length = unescaped.size();
-        if (hashed.length < length) {
-            hashed = new byte[length];
-        }
-        unescaped.copyTo(hashed, 0);
-        return KeyHash.of(hashed, 0, length);
+        return KeyHash.of(fields(), keyOffset(), keyLength);
     }
 
     /** Unescapes a field that stands alone. */
@@ -278,20 +333,13 @@ public final class LineParser {
         line = bytes;
         start = from;
         format = Format.FIRST;
-        boolean isEscaped = checkField(from, to, "text");
+        decoder.clear();
+        isDecoded = true;
+        parseField(from, to, true, "text");
         if (format != Format.FIRST) {
             throw malformed(from, "bytes that are no text");
         }
-        return field(from, to, isEscaped);
-    }
-
-    private String field(int from, int to, boolean escaped) {
-        if (!escaped) {
-            return new String(line, from, to - from, StandardCharsets.UTF_8);
-        }
-        unescaped.cutTo(0);
-        unescape(from, to);
-        return new String(unescaped.toByteArray(), StandardCharsets.UTF_8);
+        return new String(decoder.bytes(), 0, decoder.size(), StandardCharsets.UTF_8);
     }
 
     private boolean standsAt(int from, String word) {
@@ -307,14 +355,35 @@ public final class LineParser {
     }
 
     /**
-     * Where the field ends that begins at {@code from}: before a space or, if it is the last one, at {@code end}. Checks it, and tells in
-     * {@link #fieldEscaped} whether it holds an escape. A field that is all plain, as most are, is looked through once.
+     * Validates the field that begins at {@code from}, and returns where it ends: before a space or, if it is the last one, at
+     * {@code end}. A change whose fields are all plain, as most are, is not copied.
      */
     private int parseField(int from, int end, boolean isLast, String name) {
         int plainEnd = LineFormat.endOfPlain(line, from, end);
-        int fieldEnd = isLast ? end : endOfField(plainEnd, end, name);
-        fieldEscaped = (plainEnd < fieldEnd || from == fieldEnd) && checkField(from, fieldEnd, name);
-        return fieldEnd;
+        if (plainEnd > from && endsField(plainEnd, end, isLast)) {
+            if (isDecoded) {
+                decoder.append(line, from, plainEnd);
+            }
+            return plainEnd;
+        }
+        if (!isDecoded) {
+            isDecoded = true;
+            decoder.clear();
+            decoder.append(line, keyStart, keyEnd);
+        }
+        int stop = FieldDecoder.isEmptyField(line, from, end) ? from + 2 : decoder.decode(line, from, end, end);
+        if (stop == from || !endsField(stop, end, isLast)) {
+            int fieldEnd = isLast ? end : endOfField(from, end, name);
+            throw from == fieldEnd
+                    ? malformed(from, "empty " + name + ": it is written \\e")
+                    : problemAt(stop, fieldEnd, name);
+        }
+        format = decoder.isBinary() ? Format.LATEST : format;
+        return stop;
+    }
+
+    private boolean endsField(int at, int end, boolean isLast) {
+        return isLast ? at == end : at < end && line[at] == ' ';
     }
 
     private int endOfField(int from, int end, String name) {
@@ -326,94 +395,34 @@ public final class LineParser {
         throw malformed(end, "the line ends after its " + name);
     }
 
-    /** Checks that a field is in its one escaped form; returns whether it holds an escape. */
-    private boolean checkField(int from, int to, String name) {
-        if (from == to) {
-            throw malformed(from, "empty " + name + ": it is written \\e");
+    /** Explains why the decoder stopped within a field that ends at {@code to}. */
+    private MalformedLineException problemAt(int at, int to, String name) {
+        if (line[at] == '\\') {
+            return malformed(at, at + 1 == to ? "a backslash with nothing after it" : problemWithEscape(at, to));
         }
-        boolean escaped = false;
-        for (int at = LineFormat.endOfPlain(line, from, to); at < to; at = LineFormat.endOfPlain(line, at, to)) {
-            if (line[at] == '\\') {
-                escaped = true;
-                at += escapeLength(from, at, to);
-            } else {
-                int codePoint = LineFormat.codePointAt(line, at, to);
-                if (codePoint == LineFormat.INVALID) {
-                    throw malformed(at, "not well-formed UTF-8");
-                }
-                if (LineFormat.escapeLetter(codePoint) != 0 || LineFormat.needsHex(codePoint)) {
-                    throw malformed(at, String.format("U+%04X stands unescaped in the %s", codePoint, name));
-                }
-                at += LineFormat.utf8Length(codePoint);
-            }
-        }
-        return escaped;
+        int codePoint = LineFormat.codePointAt(line, at, to);
+        return malformed(
+                at,
+                codePoint == LineFormat.INVALID
+                        ? "not well-formed UTF-8"
+                        : String.format("U+%04X stands unescaped in the %s", codePoint, name));
     }
 
-    private int escapeLength(int from, int at, int to) {
-        if (at + 1 == to) {
-            throw malformed(at, "a backslash with nothing after it");
-        }
+    private String problemWithEscape(int at, int to) {
         return switch (line[at + 1]) {
-            case '\\', 's', 't', 'n', 'r' -> 2;
-            case 'e' -> {
-                if (from != at || to != at + 2) {
-                    throw malformed(at, "\\e, the empty string, stands alone");
-                }
-                yield 2;
-            }
+            case 'e' -> "\\e, the empty string, stands alone";
             case 'u' -> {
-                int codePoint = hex(at + 2, 4, to);
-                if (codePoint == LineFormat.INVALID) {
-                    throw malformed(at, "\\u needs four lower-case hex digits");
-                }
-                if (!LineFormat.needsHex(codePoint)) {
-                    throw malformed(at, String.format("U+%04X is not written as \\u", codePoint));
-                }
-                yield 6;
+                int codePoint = LineFormat.hex(line, at + 2, 4, to);
+                yield codePoint == LineFormat.INVALID
+                        ? "\\u needs four lower-case hex digits"
+                        : String.format("U+%04X is not written as \\u", codePoint);
             }
-            case 'x' -> {
-                checkByteEscape(at, to);
-                yield BYTE_ESCAPE_BYTES;
-            }
-            default -> throw malformed(at, "unknown escape");
+            case 'x' ->
+                LineFormat.hex(line, at + 2, 2, to) == LineFormat.INVALID
+                        ? "\\x needs two lower-case hex digits"
+                        : "well-formed UTF-8 is not written as \\x";
+            default -> "unknown escape";
         };
-    }
-
-    /** What follows unescaped begins a character of its own, so only escaped bytes could make one together with this. */
-    private void checkByteEscape(int from, int to) {
-        int count = 0;
-        for (int at = from;
-                count < escapedBytes.length && at + 1 < to && line[at] == '\\' && line[at + 1] == 'x';
-                at += BYTE_ESCAPE_BYTES) {
-            int unit = hex(at + 2, 2, to);
-            if (unit == LineFormat.INVALID) {
-                throw malformed(at, "\\x needs two lower-case hex digits");
-            }
-            escapedBytes[count++] = (byte) unit;
-        }
-        if (LineFormat.codePointAt(escapedBytes, 0, count) != LineFormat.INVALID) {
-            throw malformed(from, "well-formed UTF-8 is not written as \\x");
-        }
-        format = Format.LATEST;
-    }
-
-    private int hex(int from, int digits, int to) {
-        if (from + digits > to) {
-            return LineFormat.INVALID;
-        }
-        int codePoint = 0;
-        for (int at = from; at < from + digits; at++) {
-            byte digit = line[at];
-            if (digit >= '0' && digit <= '9') {
-                codePoint = codePoint << 4 | (digit - '0');
-            } else if (digit >= 'a' && digit <= 'f') {
-                codePoint = codePoint << 4 | (digit - 'a' + 10);
-            } else {
-                return LineFormat.INVALID;
-            }
-        }
-        return codePoint;
     }
 
     private long parseNumber(int from, int end, String name) {
@@ -435,52 +444,6 @@ public final class LineParser {
             parsed = parsed * 10 + digit;
         }
         return parsed;
-    }
-
-    /** Adds what a checked field stands for to {@link #unescaped}. */
-    private void unescape(int from, int to) {
-        int copied = from;
-        for (int at = from; at < to; at++) {
-            if (line[at] != '\\') {
-                continue;
-            }
-            unescaped.write(line, copied, at - copied);
-            byte letter = line[at + 1];
-            copied = at + (letter == 'u' ? 6 : letter == 'x' ? BYTE_ESCAPE_BYTES : 2);
-            if (letter == 'u') {
-                writeUtf8(hex(at + 2, 4, to));
-            } else if (letter == 'x') {
-                unescaped.write((byte) hex(at + 2, 2, to));
-            } else if (letter != 'e') {
-                unescaped.write(meaning(letter));
-            }
-            at = copied - 1;
-        }
-        unescaped.write(line, copied, to - copied);
-    }
-
-    private static byte meaning(byte letter) {
-        return switch (letter) {
-            case 's' -> ' ';
-            case 't' -> '\t';
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            default -> letter;
-        };
-    }
-
-    /** Code points that are written as hex lie in the basic plane. */
-    private void writeUtf8(int codePoint) {
-        if (codePoint < 0x80) {
-            unescaped.write((byte) codePoint);
-        } else if (codePoint < 0x800) {
-            unescaped.write((byte) (0xc0 | (codePoint >> 6))).write((byte) (0x80 | (codePoint & 0x3f)));
-        } else {
-            unescaped
-                    .write((byte) (0xe0 | (codePoint >> 12)))
-                    .write((byte) (0x80 | ((codePoint >> 6) & 0x3f)))
-                    .write((byte) (0x80 | (codePoint & 0x3f)));
-        }
     }
 
     private MalformedLineException malformed(int at, String problem) {

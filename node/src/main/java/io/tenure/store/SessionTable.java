@@ -5,6 +5,7 @@ import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
 import io.tenure.entry.SessionTag;
+import io.tenure.entry.UnescapedLength;
 import io.tenure.handoff.Receipt;
 import io.tenure.handoff.SessionRecord;
 import io.tenure.handoff.SnapshotHeader;
@@ -155,14 +156,16 @@ public final class SessionTable {
         if (entry.keyHash() == Entry.NO_KEY) {
             return new Receipt(SessionTag.hasHeld(entry.session()) ? Receipt.Kind.UNCHANGED : Receipt.Kind.FAILED, 0);
         }
-        if (!Operation.SET.begins(entry) || !parser.tryParse(entry)) {
+        if (!Operation.SET.begins(entry)) {
             return Receipt.CHANGED;
         }
-        byte[] keyValue = parser.keyValue();
-        OptionalLong number = KeyValue.number(keyValue);
+        int valueLength = UnescapedLength.ofValue(entry);
+        OptionalLong number = valueLength <= KeyValue.NUMBER_BYTES_MAX && parser.tryParse(entry)
+                ? KeyValue.number(parser.keyValue())
+                : OptionalLong.empty();
         return number.isPresent()
                 ? new Receipt(Receipt.Kind.NUMBER, number.getAsLong())
-                : new Receipt(Receipt.Kind.LENGTH, KeyValue.valueLength(keyValue));
+                : new Receipt(Receipt.Kind.LENGTH, valueLength);
     }
 
     /**
