@@ -17,6 +17,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.net.InetSocketAddress;
@@ -39,6 +40,22 @@ public final class Forwarder implements Stage {
 
     private static final int NO_CONNECTION = -1;
 
+    /** What a request, and each key of it, uses of memory apart from its bytes. */
+    private static final int REQUEST_BYTES = 512;
+
+    private static final int KEY_BYTES = 64;
+
+    /** Retries pile up on the connection to a node that does not read. Beyond this the connection is closed. */
+    private static final long UNSENT_BYTES_MAX = 4 * Admission.IN_FLIGHT_BYTES_MAX;
+
+    private record Caller(CompletableFuture<Result> result, long bytes) {}
+
+    /** Hands a request to the logic, and returns the number of its operation. */
+    private interface Start {
+        long start(long nowNanos, long deadlineNanos);
+    }
+
+    private final Admission admission;
     private final Network network;
     private final ClusterView cluster;
     private final ClientGateway gateway;
@@ -47,11 +64,12 @@ public final class Forwarder implements Stage {
     private final Bootstrap bootstrap;
     private final RequestLogic logic;
     private final long startNanos;
-    private final Long2ObjectHashMap<CompletableFuture<Result>> callers = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
     private final Map<Integer, ClientLink> links = new HashMap<>();
     private final ClientLink.Listener news = new News();
     private GatewayLink own;
     private int ownConnection = NO_CONNECTION;
+    private int ended;
     private boolean isClosed;
 
     /** Makes it; {@code bell} asks for its turns. */
@@ -66,6 +84,7 @@ public final class Forwarder implements Stage {
         this.cluster = cluster;
         this.gateway = gateway;
         this.bell = bell;
+        admission = new Admission(network.memory().bytesMax() / 2);
         startNanos = network.clock().nanoTime();
         ownHello = HelloReply.newBuilder()
                 .setAccepted(true)
@@ -91,43 +110,67 @@ public final class Forwarder implements Stage {
 
     /** A plain SET of UTF-8, which needs no switch of formats; {@link Result.Written} if it is done. */
     public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
-        long now = now();
-        return await(logic.write(now, ClientRequest.OperationCase.SET, key, value, after(now, timeoutMillis), null));
+        return submit(
+                key.size() + value.size(),
+                timeoutMillis,
+                (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
     }
 
     /** A transaction without a name; {@link Result.Judged} if it is over. */
     public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
-        long now = now();
-        return await(logic.transact(now, transaction, null, after(now, timeoutMillis), null));
+        long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
+        return submit(bytes, timeoutMillis, (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
     }
 
     /** A linearizable read, here if this node can; {@link Result.FoundMany} if it is done. */
     public CompletableFuture<Result> read(List<ByteString> keys, int timeoutMillis) {
-        long now = now();
-        return await(logic.getMany(now, keys, ReadMode.FOLLOWER, after(now, timeoutMillis)));
+        long bytes = 0;
+        for (ByteString key : keys) {
+            bytes += KEY_BYTES + key.size();
+        }
+        return submit(bytes, timeoutMillis, (now, deadline) -> logic.getMany(now, keys, ReadMode.FOLLOWER, deadline));
     }
 
     /** A scan, or the next changes of a watch; {@link Result.Spanned} if it is done. */
     public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
-        long now = now();
-        return await(logic.readSpan(now, request, after(now, timeoutMillis)));
+        return submit(
+                request.getSerializedSize(), timeoutMillis, (now, deadline) -> logic.readSpan(now, request, deadline));
     }
 
     /** Asks one member, once; {@link Result.Status} if it answers. */
     public CompletableFuture<Result> status(int member, int timeoutMillis) {
-        long now = now();
-        return await(logic.status(now, cluster.clientAddresses().get(member).toString(), after(now, timeoutMillis)));
+        String address = cluster.clientAddresses().get(member).toString();
+        return submit(0, timeoutMillis, (now, deadline) -> logic.status(now, address, deadline));
     }
 
-    private CompletableFuture<Result> await(long operation) {
-        CompletableFuture<Result> caller = new CompletableFuture<>();
-        callers.put(operation, caller);
-        if (isClosed) {
-            doWork(); // No turn comes any more; the logic has refused it.
-        } else {
-            bell.ring();
+    private CompletableFuture<Result> submit(long bytes, int timeoutMillis, Start request) {
+        Caller caller = new Caller(new CompletableFuture<>(), REQUEST_BYTES + bytes);
+        long deadline = after(now(), timeoutMillis);
+        if (!admission.offer(caller.bytes(), () -> start(caller, request, deadline))) {
+            String reason =
+                    "node " + cluster.nodeId() + " is busy: the requests in flight have reached their memory limit";
+            caller.result()
+                    .complete(new Result.Failed(
+                            Result.Failure.NOT_DONE, cluster.nodeId(), -1, reason, null, Outcome.BUSY));
         }
-        return caller;
+        if (isClosed) {
+            finishAll();
+        }
+        return caller.result();
+    }
+
+    private void start(Caller caller, Start request, long deadline) {
+        callers.put(request.start(now(), deadline), caller);
+        bell.ring();
+    }
+
+    /** No turn comes any more. The logic refuses each request, and that lets the next one start. */
+    private void finishAll() {
+        int before;
+        do {
+            before = ended;
+            doWork();
+        } while (ended != before);
     }
 
     private long now() {
@@ -145,11 +188,18 @@ public final class Forwarder implements Stage {
         for (int i = 0; i < actions.size(); i++) {
             carryOut(actions.get(i));
         }
-        links.values().forEach(ClientLink::flush);
+        links.values().forEach(Forwarder::flush);
         if (own != null) {
             own.endTurn();
         }
         return 0;
+    }
+
+    private static void flush(ClientLink link) {
+        link.flush();
+        if (link.unsentBytes() > UNSENT_BYTES_MAX) {
+            link.failed("the node does not read its requests");
+        }
     }
 
     private void carryOut(Action action) {
@@ -160,7 +210,10 @@ public final class Forwarder implements Stage {
                 links.get(send.connection()).send(send.request());
             }
         } else if (action instanceof Action.Complete complete) {
-            callers.remove(complete.operation()).complete(complete.result());
+            Caller caller = callers.remove(complete.operation());
+            ended++;
+            admission.onEnded(caller.bytes());
+            caller.result().complete(complete.result());
         } else if (action instanceof Action.Connect connect) {
             connect(connect.connection(), HostPort.parse(connect.address()));
         } else if (action instanceof Action.Close close) {
@@ -211,7 +264,7 @@ public final class Forwarder implements Stage {
     public void onClose() {
         isClosed = true;
         logic.close(now(), "node " + cluster.nodeId() + " stops serving");
-        doWork();
+        finishAll();
     }
 
     @Override

@@ -128,6 +128,11 @@ public final class ClientLink {
         requests.add(request);
     }
 
+    /** About how many bytes wait because the node does not read them. */
+    public long unsentBytes() {
+        return channel == null || !channel.isActive() ? 0 : channel.bytesBeforeWritable();
+    }
+
     public void flush() {
         if (requests != null) {
             requests.flush();
