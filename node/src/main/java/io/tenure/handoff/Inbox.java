@@ -67,6 +67,16 @@ public final class Inbox<T> {
         return drained;
     }
 
+    /** How many items were ever put in. */
+    public long addedCount() {
+        return ring.addedCount();
+    }
+
+    /** How many items were ever taken out. */
+    public long takenCount() {
+        return ring.removedCount();
+    }
+
     public boolean isEmpty() {
         return ring.isEmpty();
     }

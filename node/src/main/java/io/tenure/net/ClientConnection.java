@@ -32,6 +32,11 @@ public interface ClientConnection {
         return true;
     }
 
+    /** Whether so much is unread that the connection is in danger of being closed. */
+    default boolean isCongested() {
+        return false;
+    }
+
     /** Lets go what was sent. */
     void flush();
 

@@ -1,10 +1,12 @@
 package io.tenure.net;
 
+import com.google.protobuf.ByteString;
 import io.tenure.entry.Operation;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.CommitTimes;
 import io.tenure.handoff.Reply;
 import io.tenure.handoff.Stage;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.handoff.WritesDone;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
@@ -28,12 +30,12 @@ import io.tenure.watch.Watcher;
 import io.tenure.watch.Watches;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 
 /**
@@ -44,6 +46,12 @@ import org.agrona.DirectBuffer;
  */
 public final class ClientGateway implements Stage {
     private static final int REPLIES_A_TURN_MAX = 4096;
+
+    /** Of the keys and values of one request that are written to {@code dump.txt}; formatting more would delay heartbeats. */
+    private static final int TOLD_BYTES_MAX = 32 << 10;
+
+    /** Writing to a socket takes about as long as copying so many bytes. */
+    private static final int FLUSH_WORK_BYTES = 8 << 10;
 
     /** Election timeouts without word of a leader, after which watchers are sent elsewhere. */
     private static final int CUT_OFF_TIMEOUTS = 3;
@@ -65,7 +73,8 @@ public final class ClientGateway implements Stage {
     private final FlightRecorder recorder;
     private final Consumer<CommitTimes> onTimes;
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
-    private final List<Client> answered = new ArrayList<>();
+    private final ArrayDeque<Client> answered = new ArrayDeque<>();
+    private final TurnBudget budget;
     private final Consumer<Answer> onAnswer = this::onAnswer;
 
     /** Read once for all requests of a read, and for all answers of a turn. */
@@ -79,6 +88,7 @@ public final class ClientGateway implements Stage {
         private boolean closed;
         private boolean isPaused;
         private boolean isAnswered;
+        private long unflushedBytes;
         private long reads;
         private long writes;
         int tickets;
@@ -104,6 +114,7 @@ public final class ClientGateway implements Stage {
         this.readPrefetch = new ReadPrefetch(seams.store());
         this.comparePrefetch = new ReadPrefetch(seams.store());
         this.listener = listener;
+        this.budget = new TurnBudget(seams.clock());
         this.answers = new Answers(cluster, seams, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
         this.onTimes = tickets::setTimes;
@@ -254,9 +265,7 @@ public final class ClientGateway implements Stage {
         GetManyRequest get = request.getGetMany();
         if (leads()) {
             client.reads += Requests.needsLeader(get.getMode()) ? 1 : 0;
-            for (int i = 0; i < get.getKeysCount() && listener.takesNext(); i++) {
-                listener.received("GET", get.getKeys(i).toStringUtf8(), null);
-            }
+            tellEach(get.getKeysList(), ByteString::size, key -> listener.received("GET", key.toStringUtf8(), null));
         }
         long ticket = take(
                 client,
@@ -328,10 +337,7 @@ public final class ClientGateway implements Stage {
         if (leads()) {
             client.writes++;
             meter.onTransaction(request.getTransaction());
-            List<KeyStep> steps = request.getTransaction().getStepsList();
-            for (int i = 0; i < steps.size() && listener.takesNext(); i++) {
-                tell(steps.get(i));
-            }
+            tellEach(request.getTransaction().getStepsList(), KeyStep::getSerializedSize, this::tell);
         }
         long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
@@ -339,9 +345,27 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    private <T> void tellEach(List<T> parts, ToIntFunction<T> bytesOf, Consumer<T> tell) {
+        long bytes = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            if (bytes > TOLD_BYTES_MAX) {
+                listener.leaveOut(parts.size() - i);
+                return;
+            }
+            if (!listener.takesNext()) {
+                return;
+            }
+            tell.accept(parts.get(i));
+            bytes += Math.min(RequestListener.VALUE_BYTES_MAX, bytesOf.applyAsInt(parts.get(i)));
+        }
+    }
+
     private void tell(KeyStep step) {
         String value = switch (step.getKind()) {
-            case SET, APPEND, ADD_DECIMAL -> step.getValue().toStringUtf8();
+            case SET, APPEND, ADD_DECIMAL ->
+                step.getValue()
+                        .substring(0, Math.min(step.getValue().size(), RequestListener.VALUE_BYTES_MAX))
+                        .toStringUtf8();
             case ADD -> Long.toString(step.getAmount());
             default -> null;
         };
@@ -380,7 +404,7 @@ public final class ClientGateway implements Stage {
     }
 
     private static String text(DirectBuffer utf8) {
-        return utf8.getStringWithoutLengthUtf8(0, utf8.capacity());
+        return utf8.getStringWithoutLengthUtf8(0, Math.min(utf8.capacity(), RequestListener.VALUE_BYTES_MAX));
     }
 
     private void onStatus(Client client, long id, StatusRequest request) {
@@ -473,25 +497,43 @@ public final class ClientGateway implements Stage {
         return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
     }
 
-    /** Sends the answers that have come in, one flush a client. */
+    /** Sends the replies that have come in, with one flush for each client. */
     @Override
     public int doWork() {
         isNowKnown = false;
-        int count = seams.replies().drain(onAnswer, REPLIES_A_TURN_MAX);
+        // Flushes that the last turn has left go first, so that replies do not pile up in buffers.
+        int count = answered.isEmpty() ? takeReplies() : 0;
         boolean watchesHaveMore = watches.turn();
-        for (int i = 0; i < answered.size(); i++) {
-            Client client = answered.get(i);
-            client.isAnswered = false;
-            if (!client.closed) {
-                client.connection.flush();
-            }
-        }
-        answered.clear();
+        flushAnswered();
         if (count > 0) {
             resumePaused();
         }
         isNowKnown = false;
-        return count == REPLIES_A_TURN_MAX || watchesHaveMore ? 1 : 0;
+        return watchesHaveMore || !answered.isEmpty() || !seams.replies().isEmpty() ? 1 : 0;
+    }
+
+    private int takeReplies() {
+        budget.beginTurn();
+        int count = 0;
+        while (count < REPLIES_A_TURN_MAX
+                && !budget.isSpent()
+                && seams.replies().drain(onAnswer, 1) > 0) {
+            count++;
+        }
+        return count;
+    }
+
+    private void flushAnswered() {
+        budget.beginTurn();
+        while (!answered.isEmpty() && !budget.isSpent()) {
+            Client client = answered.remove();
+            client.isAnswered = false;
+            if (!client.closed) {
+                client.connection.flush();
+                budget.spend(FLUSH_WORK_BYTES + client.unflushedBytes);
+            }
+            client.unflushedBytes = 0;
+        }
     }
 
     private void onAnswer(Answer answer) {
@@ -568,6 +610,12 @@ public final class ClientGateway implements Stage {
         }
         Client client = tickets.client(slot);
         ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
+        if (answer != null && tickets.mode(slot) != null && client.connection.isCongested()) {
+            // The client can repeat a read. More results would soon have its connection closed, with its writes in
+            // flight.
+            answer = answers.busy(
+                    tickets.requestId(slot), "earlier responses on this connection have not been read yet");
+        }
         if (answer != null) {
             meter.onAnswered(tickets.kind(slot) == Tickets.Kind.WRITE, tickets.mode(slot), answer.getOutcome());
         }
@@ -578,8 +626,17 @@ public final class ClientGateway implements Stage {
     private void send(Client client, ClientReply answer) {
         if (!client.closed) {
             client.connection.send(answer);
+            client.unflushedBytes += answer.getSerializedSize();
+            budget.spend(
+                    TurnBudget.ITEM_BYTES + answer.getSerializedSize() + (long) TurnBudget.ITEM_BYTES * keysOf(answer));
             noteAnswered(client);
         }
+    }
+
+    private static int keysOf(ClientReply answer) {
+        return answer.getVersionsCount()
+                + answer.getScan().getKeysCount()
+                + answer.getTransaction().getStepsCount();
     }
 
     private void noteAnswered(Client client) {

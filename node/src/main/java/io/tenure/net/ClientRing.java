@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
@@ -80,6 +81,11 @@ public final class ClientRing {
 
         /** A client wants a session. */
         void onOpenSession(long ticket);
+
+        /** Asked after each request. If it is false, the other requests stay in the ring. */
+        default boolean takesMore() {
+            return true;
+        }
     }
 
     /**
@@ -170,7 +176,12 @@ public final class ClientRing {
 
     /** Takes out up to {@code countMax} requests; returns how many. */
     public int drain(Handler handler, int countMax) {
-        return ring.read((type, buffer, at, length) -> deliver(handler, type, buffer, at, length), countMax);
+        return ring.controlledRead(
+                (type, buffer, at, length) -> {
+                    deliver(handler, type, buffer, at, length);
+                    return handler.takesMore() ? Action.CONTINUE : Action.BREAK;
+                },
+                countMax);
     }
 
     /** Whether nothing waits. */

@@ -42,6 +42,9 @@ public final class ClientServer {
     /** Bytes taken from one client before the next one's turn. */
     private static final int READ_BYTES_MAX = 16 << 10;
 
+    /** One read can hold thousands of requests. Reading the clock after each would slow down the cheap ones. */
+    private static final int REQUESTS_BETWEEN_CHECKS = 16;
+
     private final Network network;
     private final Doorkeeper doorkeeper;
     private final ClientGateway gateway;
@@ -78,10 +81,12 @@ public final class ClientServer {
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
+        Inbound inbound = new Inbound(decoder);
         channel.config().setRecvByteBufAllocator(readSizes());
         channel.pipeline()
                 .addLast(
                         gateway.meter().traffic(),
+                        inbound.reads,
                         decoder,
                         encoder,
                         new AcceptHandshake(
@@ -90,7 +95,7 @@ public final class ClientServer {
                                 REQUESTS,
                                 Limits.clientFrameBytesMax(limits.valueBytesMax()),
                                 limits.handshakeMillisMax()),
-                        new Inbound(decoder));
+                        inbound);
     }
 
     /** So much at a time: however much a client sends, peers, timers and other clients come between its reads. */
@@ -121,10 +126,14 @@ public final class ClientServer {
     /** One connection of a client. */
     private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
         private final FrameDecoder decoder;
+        private final HeldReads reads = new HeldReads(this::askForTurn);
+        private final Runnable turn = this::turn;
         private ChannelHandlerContext context;
         private FrameGroup replies;
         private ClientGateway.Client client;
         private boolean pausedByGateway;
+        private boolean waitsForTurn;
+        private int requests;
         private ClientMemory.Account memory;
 
         Inbound(FrameDecoder decoder) {
@@ -170,18 +179,49 @@ public final class ClientServer {
             } else {
                 gateway.onRequest(client, (ClientRequest) request);
             }
+            if (++requests % REQUESTS_BETWEEN_CHECKS == 0
+                    && !waitsForTurn
+                    && network.turns().isSliceOver()) {
+                waitsForTurn = true;
+                network.turns().runLater(turn);
+                readOrNot();
+            }
         }
 
-        @Override
-        public void channelReadComplete(ChannelHandlerContext ctx) {
-            if (client != null) {
-                gateway.onReadComplete(client);
+        private void askForTurn() {
+            if (!waitsForTurn) {
+                waitsForTurn = true;
+                network.turns().run(turn);
             }
-            count();
+            if (waitsForTurn) {
+                readOrNot();
+                count();
+            }
+        }
+
+        /** Handles the requests that were held back, then those that have arrived since. */
+        private void turn() {
+            waitsForTurn = false;
+            if (memory.isClosed()) {
+                return;
+            }
+            try {
+                if (mayRead()) {
+                    decoder.resume();
+                }
+                reads.deliver();
+                if (client != null) {
+                    gateway.onReadComplete(client);
+                }
+                readOrNot();
+                count();
+            } catch (RuntimeException | Error e) {
+                exceptionCaught(context, e);
+            }
         }
 
         private void count() {
-            memory.hold(decoder.waitingBytes());
+            memory.hold(reads.bytes() + decoder.bufferBytes());
         }
 
         @Override
@@ -223,6 +263,11 @@ public final class ClientServer {
         }
 
         @Override
+        public boolean isCongested() {
+            return context.channel().bytesBeforeWritable() > limits.unreadBytesMax() / 3;
+        }
+
+        @Override
         public void flush() {
             replies.flush();
         }
@@ -236,29 +281,31 @@ public final class ClientServer {
         @Override
         public void resumeReading() {
             pausedByGateway = false;
-            readOrNot();
+            askForTurn();
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
             if (ctx.channel().isWritable()) {
                 // Later: to read on from within a write could go on for ever.
-                ctx.executor().execute(this::readOrNot);
+                ctx.executor().execute(this::askForTurn);
             } else {
                 readOrNot();
                 ctx.flush();
             }
         }
 
+        private boolean mayRead() {
+            return !pausedByGateway && !waitsForTurn && context.channel().isWritable();
+        }
+
+        /** Only a {@link #turn} makes the decoder go on again. */
         private void readOrNot() {
-            Channel channel = context.channel();
-            boolean reads = !pausedByGateway && channel.isWritable();
-            channel.config().setAutoRead(reads);
-            if (reads) {
-                decoder.resume();
-                // No end of a read follows what was held back.
-                replies.flush();
-            } else {
+            boolean mayRead = mayRead();
+            if (context.channel().config().isAutoRead() != mayRead) {
+                context.channel().config().setAutoRead(mayRead);
+            }
+            if (!mayRead) {
                 decoder.pause();
             }
         }

@@ -142,6 +142,11 @@ public final class GatewayMeter {
         }
 
         @Override
+        public boolean isCongested() {
+            return connection.isCongested();
+        }
+
+        @Override
         public void flush() {
             connection.flush();
         }

@@ -7,7 +7,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.tenure.handoff.Clock;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
@@ -19,12 +18,13 @@ public final class MemoryClient {
     private final ByteBuf received = Unpooled.buffer();
 
     /** Connects to the gateway of a node that listens nowhere. */
-    public MemoryClient(NodeIdentity node, ClientGateway gateway, int valueBytesMax, Clock clock) {
+    public MemoryClient(NodeIdentity node, ClientGateway gateway, int valueBytesMax) {
         frameBytesMax = Limits.clientFrameBytesMax(valueBytesMax);
         connection = new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {
-                Network network = new Network(channel.eventLoop(), Transport.best(), clock, Runnable::run);
+                // With a clock that stands, no request has to wait for its turn.
+                Network network = new Network(channel.eventLoop(), Transport.best(), () -> 0, Runnable::run);
                 new ClientServer(network, node, gateway, ClientServerLimits.defaults(valueBytesMax)).accept(channel);
             }
         });

@@ -6,6 +6,7 @@ import io.tenure.handoff.Answer;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Query;
 import io.tenure.handoff.Reply;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.net.ClientRing;
 import io.tenure.net.Write;
 import io.tenure.protocol.Transactions;
@@ -37,11 +38,18 @@ final class ClientRequests implements ClientRing.Handler {
     private final StateMachine store;
     private final Consumer<Input> step;
     private final Consumer<Answer> answers;
+    private final TurnBudget budget;
     private final Proposals proposals;
     private final Expiry expiry;
     private final ClientTransactions transactions;
     private final Long2ObjectHashMap<Query> queries = new Long2ObjectHashMap<>();
     private final LongHashSet sessionTickets = new LongHashSet();
+
+    /** A transaction for which the last turn's budget was not enough. It goes before all in the ring. Null if there is none. */
+    private Postponed postponed;
+
+    private record Postponed(long ticket, TransactionRequest transaction) {}
+
     private long readKeyBytes;
     private long sessionsIssued;
     private long sessionsIssuedInTerm = -1;
@@ -60,17 +68,43 @@ final class ClientRequests implements ClientRing.Handler {
         this.store = store;
         this.step = step;
         this.answers = answers;
-        proposals = new Proposals(raft, step);
+        budget = new TurnBudget(clock);
+        proposals = new Proposals(raft, step, this::refuse, budget);
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
-        transactions = new ClientTransactions(raft, store, rules, proposals, expiry, step, answers);
+        transactions = new ClientTransactions(raft, store, rules, proposals, expiry, budget, step, answers);
     }
 
-    /** Takes up to {@code countMax} requests out of the ring, after the deletion of keys that have expired. */
+    /** Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests. */
     void take(long now, ClientRing ring, int countMax) {
+        budget.beginTurn();
         expiry.beginTurn(now);
         transactions.beginTurn();
-        ring.drain(this, countMax);
+        proposals.continueEncoding();
+        if (!proposals.isEncoding()) {
+            transactions.sweep();
+        }
+        if (postponed != null) {
+            Postponed again = postponed;
+            postponed = null;
+            onTransaction(again.ticket(), again.transaction());
+            if (postponed == null) {
+                transactions.dropUnfinished();
+            }
+        }
+        if (takesMore()) {
+            ring.drain(this, countMax);
+        }
         proposals.propose();
+    }
+
+    /** Whether a request was taken from the ring, and needs another turn. */
+    boolean hasUnfinished() {
+        return postponed != null || proposals.isEncoding();
+    }
+
+    @Override
+    public boolean takesMore() {
+        return !budget.isSpent() && !hasUnfinished();
     }
 
     /** When {@link #take} is due though nobody asks. */
@@ -129,6 +163,10 @@ final class ClientRequests implements ClientRing.Handler {
 
     @Override
     public void onWrite(long ticket, Write write) {
+        budget.spend(TurnBudget.ITEM_BYTES
+                + Math.min(
+                        TurnBudget.STEP_BYTES,
+                        write.key().capacity() + write.value().capacity()));
         if (write.isCompareAndSet()) {
             onCompareAndSet(ticket, write);
             return;
@@ -163,6 +201,7 @@ final class ClientRequests implements ClientRing.Handler {
                 known,
                 transaction
                         .setSession(write.session())
+                        .setBirthIndex(write.birthIndex())
                         .setNumber(write.number())
                         .build());
     }
@@ -176,7 +215,7 @@ final class ClientRequests implements ClientRing.Handler {
 
     private void judge(long ticket, SessionTable.Answer known, TransactionRequest transaction) {
         if (known == SessionTable.Answer.NEW) {
-            transactions.onNew(ticket, transaction);
+            postponed = transactions.onNew(ticket, transaction) ? null : new Postponed(ticket, transaction);
         } else if (known == SessionTable.Answer.FOUND) {
             transactions.onResend(ticket, transaction, sessions.foundReceipt());
         }
@@ -203,6 +242,7 @@ final class ClientRequests implements ClientRing.Handler {
 
     @Override
     public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
+        budget.spend(TurnBudget.ITEM_BYTES + query.bytes());
         if (readKeyBytes > READ_KEY_BYTES_MAX) {
             refuse(ticket, Outcome.BUSY);
             return;

@@ -7,6 +7,7 @@ import io.tenure.entry.SessionTag;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.Receipt;
 import io.tenure.handoff.Reply;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.handoff.Verdict;
 import io.tenure.net.Write;
 import io.tenure.protocol.Transactions;
@@ -41,6 +42,7 @@ final class ClientTransactions {
     private final TransactionRules rules;
     private final Proposals proposals;
     private final Expiry expiry;
+    private final TurnBudget budget;
     private final Consumer<Input> step;
     private final Consumer<Answer> answers;
     private final Long2ObjectHashMap<Verdict> verdicts = new Long2ObjectHashMap<>();
@@ -55,12 +57,16 @@ final class ClientTransactions {
 
     private long tipTerm;
 
+    /** A transaction that is partly evaluated; null if there is none. It comes to {@link #onNew} again before any other request. */
+    private Trial unfinished;
+
     ClientTransactions(
             Raft raft,
             StateMachine store,
             TransactionRules rules,
             Proposals proposals,
             Expiry expiry,
+            TurnBudget budget,
             Consumer<Input> step,
             Consumer<Answer> answers) {
         this.raft = raft;
@@ -68,6 +74,7 @@ final class ClientTransactions {
         this.rules = rules;
         this.proposals = proposals;
         this.expiry = expiry;
+        this.budget = budget;
         this.step = step;
         this.answers = answers;
     }
@@ -76,18 +83,30 @@ final class ClientTransactions {
     void beginTurn() {
         if (raft.role() != Role.LEADER || raft.currentTerm() != tipTerm) {
             tip = null;
+            unfinished = null;
         } else if (tip != null) {
-            tip.beginTurn();
+            tip.forgetApplied();
         }
-        expiry.sweep(this::tip);
+    }
+
+    /** Deletes keys that have expired, if that is due. */
+    void sweep() {
+        if (unfinished == null) {
+            expiry.sweep(this::tip);
+        }
     }
 
     private Tip tip() {
         if (tip == null) {
-            tip = new Tip(raft.log(), store);
+            tip = new Tip(raft.log(), store, budget);
             tipTerm = raft.currentTerm();
         }
         return tip;
+    }
+
+    /** The transaction that {@link #onNew} has left unfinished was answered in another way. */
+    void dropUnfinished() {
+        unfinished = null;
     }
 
     /** The log holds it already. */
@@ -104,7 +123,8 @@ final class ClientTransactions {
         proposals.proposeIfChanging(keyHash);
         boolean holds = waitingBytes <= WAITING_BYTES_MAX
                 && store.switchIndex() > 0
-                && tip().catchUp()
+                && tip().isPrepared()
+                && tip.catchUp()
                 && tip.hasRevisionWithoutDeadline(key, write.revision());
         if (!holds
                 || !proposals.takeRoom(
@@ -116,24 +136,42 @@ final class ClientTransactions {
         return true;
     }
 
-    /** The log of this leader does not hold it. */
-    void onNew(long ticket, TransactionRequest request) {
+    /** The log of this leader does not hold it. Returns false if the turn's budget ran out; the next turn has to call again. */
+    boolean onNew(long ticket, TransactionRequest request) {
+        if (unfinished != null) {
+            return evaluate(ticket, request, unfinished);
+        }
         List<ByteString> keys = Transactions.keys(request);
+        budget.spend((long) TurnBudget.ITEM_BYTES * keys.size());
         for (ByteString key : keys) {
             proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
         }
-        expiry.deleteOverdue(keys, tip());
+        if (!tip().prepare(keys)) {
+            return false;
+        }
+        expiry.deleteOverdue(keys, tip);
         if (waitingBytes > WAITING_BYTES_MAX || !tip().catchUp()) {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else if (store.switchIndex() == 0) {
             switchFormat(ticket);
         } else {
-            try {
-                carryOut(ticket, request, new Trial(request, tip, rules.valueBytesMax(), expiry.arrivalMillis()));
-            } catch (TooLargeException e) {
-                answers.accept(new Answer.Invalid(ticket, e.getMessage()));
-            }
+            return evaluate(ticket, request, new Trial(request, tip, rules.valueBytesMax(), expiry.arrivalMillis()));
         }
+        return true;
+    }
+
+    private boolean evaluate(long ticket, TransactionRequest request, Trial trial) {
+        unfinished = null;
+        try {
+            if (trial.proceed(budget)) {
+                carryOut(ticket, request, trial);
+            } else {
+                unfinished = trial;
+            }
+        } catch (TooLargeException e) {
+            answers.accept(new Answer.Invalid(ticket, e.getMessage()));
+        }
+        return unfinished == null;
     }
 
     /** The lease shows that a majority is connected. */

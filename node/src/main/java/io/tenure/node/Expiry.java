@@ -88,12 +88,13 @@ final class Expiry {
         }
         sweptNanos = turnNanos;
         List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_A_SWEEP);
-        sweptKey = due.size() < KEYS_A_SWEEP || !tip.get().catchUp() ? null : due.get(due.size() - 1);
-        deleteOverdue(
-                due.stream()
-                        .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
-                        .toList(),
-                tip.get());
+        List<ByteString> keys = due.stream()
+                .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
+                .toList();
+        if (tip.get().prepare(keys)) {
+            sweptKey = due.size() < KEYS_A_SWEEP || !tip.get().catchUp() ? null : due.get(due.size() - 1);
+            deleteOverdue(keys, tip.get());
+        }
     }
 
     /** The core has not taken a line of deletions: the next sweep finds those keys again. */
@@ -123,7 +124,7 @@ final class Expiry {
 
     private void propose(List<Change> line) {
         if (!line.isEmpty()) {
-            proposals.add(Input.NO_TICKET, line, SessionTag.LEADER, 1);
+            proposals.addAtOnce(Input.NO_TICKET, line, SessionTag.LEADER, 1);
             proposals.propose();
             line.clear();
         }

@@ -4,6 +4,7 @@ import io.tenure.entry.Change;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineEncoder;
 import io.tenure.entry.SessionTag;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.net.Write;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
@@ -31,6 +32,8 @@ final class Proposals {
 
     private final Raft raft;
     private final Consumer<Input> step;
+    private final Refusals refusals;
+    private final TurnBudget budget;
     private final LineEncoder encoder = new LineEncoder();
     private final LongArrayList tickets = new LongArrayList();
     private final LongHashSet names = new LongHashSet();
@@ -44,9 +47,52 @@ final class Proposals {
 
     private boolean takesOnlyDeletions;
 
-    Proposals(Raft raft, Consumer<Input> step) {
+    /** A large write that is being encoded, over several turns if need be; null if there is none. */
+    private LargeWrite large;
+
+    private record LargeWrite(long ticket, long term, LineEncoder.OpenLine line) {}
+
+    /** Refuses a request that will not be proposed after all. */
+    interface Refusals {
+        void refuse(long ticket, Outcome outcome);
+    }
+
+    Proposals(Raft raft, Consumer<Input> step, Refusals refusals, TurnBudget budget) {
+        this.refusals = refusals;
+        this.budget = budget;
         this.raft = raft;
         this.step = step;
+    }
+
+    /** Whether a large write is only partly encoded. No other write may be evaluated then, because the log lacks that one. */
+    boolean isEncoding() {
+        return large != null;
+    }
+
+    /** Goes on with a large write for as long as the turn's budget lasts, and proposes it when it is encoded. */
+    void continueEncoding() {
+        LargeWrite write = large;
+        if (write == null) {
+            return;
+        }
+        if (raft.currentTerm() != write.term()) {
+            // It was evaluated against the log of another term.
+            large = null;
+            encoder.begin();
+            refusals.refuse(write.ticket(), Outcome.NOT_LEADER);
+        } else if (budget.finish(() -> write.line().appendSome(TurnBudget.STEP_BYTES))) {
+            large = null;
+            tickets.addLong(write.ticket());
+            budget.spend(encoder.bytes());
+            propose();
+        }
+    }
+
+    private void addLarge(long ticket, List<Change> changes, long sessionTag, long number) {
+        propose();
+        long term = raft.currentTerm();
+        large = new LargeWrite(ticket, term, encoder.beginLine(changes, sessionTag, number, term));
+        continueEncoding();
     }
 
     /** Proposes what was encoded. */
@@ -79,6 +125,19 @@ final class Proposals {
     }
 
     void add(long ticket, Write write) {
+        if (write.value().capacity() > TurnBudget.STEP_BYTES) {
+            byte[] keyValue =
+                    KeyValue.withRoom(write.key().capacity(), write.value().capacity());
+            write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
+            write.value()
+                    .getBytes(
+                            0,
+                            keyValue,
+                            KeyValue.valueStart(keyValue),
+                            write.value().capacity());
+            addLarge(ticket, List.of(new Change(write.operation(), keyValue)), write.session(), write.number());
+            return;
+        }
         encoder.append(
                 write.operation(), write.key(), write.value(), write.session(), write.number(), raft.currentTerm());
         hasOtherKeys = true;
@@ -96,7 +155,22 @@ final class Proposals {
         onAdded(ticket, write.session(), write.number());
     }
 
+    /** The effects of a client's transaction. */
     void add(long ticket, List<Change> changes, long sessionTag, long number) {
+        long bytes = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            bytes += changes.get(i).keyValue().length;
+        }
+        if (bytes > TurnBudget.STEP_BYTES) {
+            addLarge(ticket, changes, sessionTag, number);
+        } else {
+            addAtOnce(ticket, changes, sessionTag, number);
+        }
+        budget.spend(bytes);
+    }
+
+    /** Encodes the whole line in this call. */
+    void addAtOnce(long ticket, List<Change> changes, long sessionTag, long number) {
         encoder.append(changes, sessionTag, number, raft.currentTerm());
         hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
         for (int i = 0; i < changes.size() && !hasOtherKeys; i++) {

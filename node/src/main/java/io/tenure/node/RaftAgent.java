@@ -170,7 +170,7 @@ final class RaftAgent implements Stage {
 
     /** Whether a turn has work right away; a consumer that has no room rings when it has some again. */
     private boolean somethingWaits() {
-        boolean clientsWait = !rings.clients().isEmpty() && takesRequests();
+        boolean clientsWait = (!rings.clients().isEmpty() || requests.hasUnfinished()) && takesRequests();
         return clientsWait
                 || !inputs.isEmpty()
                 || !rings.peers().isEmpty()

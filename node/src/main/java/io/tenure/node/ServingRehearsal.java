@@ -80,7 +80,7 @@ final class ServingRehearsal {
                         SettingsTiming.LEASE_MILLIS_MAX,
                         (self, known, peers, completions) -> new NoPeers(),
                         Runnable::run));
-        client = new MemoryClient(node.identity(), node.gateway(), VALUE_BYTES_MAX, () -> now);
+        client = new MemoryClient(node.identity(), node.gateway(), VALUE_BYTES_MAX);
     }
 
     /** Plays it all; returns how many requests were served. */

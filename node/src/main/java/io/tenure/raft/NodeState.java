@@ -14,6 +14,9 @@ import java.util.random.RandomGenerator;
  * the roles; confined to the core's thread.
  */
 final class NodeState {
+    /** Finding the keys of transactions means parsing them. More than this would delay a new leader's first heartbeat. */
+    private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
+
     /** Election timeouts that a node with a full disk waits. */
     private static final int FULL_DISK_TIMEOUTS = 3;
 
@@ -364,9 +367,14 @@ final class NodeState {
         }
         long[] hashes = new long[(int) (last - first + 1)];
         int count = 0;
+        long parsedBytes = 0;
         for (long index = first; index <= last; index++) {
             Entry entry = log.entry(index);
             if (entry.keyHash() == Entry.MANY_KEYS) {
+                parsedBytes += entry.length();
+                if (parsedBytes > LIMBO_PARSED_BYTES_MAX) {
+                    return Lease.Limbo.ALL;
+                }
                 long[] own = entry.keyHashes();
                 int needed = (int) (count + own.length + last - index);
                 if (own.length == 0 || needed > parameters.limboKeysMax()) {

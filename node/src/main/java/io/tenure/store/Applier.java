@@ -1,35 +1,24 @@
 package io.tenure.store;
 
-import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.handoff.Answer;
 import io.tenure.handoff.ApplyBatch;
 import io.tenure.handoff.Clock;
 import io.tenure.handoff.Inbox;
-import io.tenure.handoff.Query;
-import io.tenure.handoff.Reply;
 import io.tenure.handoff.SnapshotHeader;
 import io.tenure.handoff.SnapshotTask;
 import io.tenure.handoff.Stage;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.handoff.WritesDone;
-import io.tenure.protocol.Limits;
 import io.tenure.raft.Entry;
-import io.tenure.raft.Outcome;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
  * Applies committed entries in order and then answers: what a client is told is visible to every reader by then. Fed by a
- * ring; one thread at a time.
+ * ring; one thread at a time. A large batch takes several turns, as the thread may be the one that sends heartbeats.
  */
 public final class Applier implements Stage {
     private static final int BATCHES_A_TURN = 64;
-
-    /** Answers are copies, which wait for the network. */
-    private static final long READ_BYTES_A_TURN = 8 << 20;
-    /** What a key of a scan counts beside its bytes: a small request brings a thousand, and heartbeats wait for them. */
-    private static final long SCANNED_KEY_BYTES = 256;
 
     /** Entries whose keys are looked for together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
@@ -48,11 +37,18 @@ public final class Applier implements Stage {
     private final AppliedListener listener;
     private final LineParser parser = new LineParser();
     private final long[] hashesAhead = new long[ENTRIES_AHEAD];
-    /** The batch that waits until the snapshot which comes before it is loaded; null if none does. */
-    private ApplyBatch loading;
+    private final TurnBudget budget;
+    private final Queries queries;
+
+    /** The batch in progress, which may be waiting for a snapshot to be loaded; null between batches. */
+    private ApplyBatch current;
+
+    private int entriesDone;
+
+    /** Negative until all entries are applied, and the writes acknowledged. */
+    private int readsDone;
 
     private long cleanAtNanos = NEVER;
-    private long readBytes;
 
     /** Is told of all entries that are applied; not of those replayed at a restart. */
     public interface AppliedListener {
@@ -79,18 +75,19 @@ public final class Applier implements Stage {
         this.batches = batches;
         this.replies = replies;
         this.listener = listener;
+        budget = new TurnBudget(clock);
+        queries = new Queries(store, replies, budget);
     }
 
     @Override
     public int doWork() {
-        readBytes = 0;
+        budget.beginTurn();
         for (int batch = 0; batch < BATCHES_A_TURN && !store.isLoading(); batch++) {
-            if (loading != null) {
-                applyEntries(loading);
-                loading = null;
-            }
-            if (batches.drain(this::apply, 1) == 0) {
+            if (current == null && batches.drain(this::begin, 1) == 0) {
                 return clean();
+            }
+            if (!store.isLoading() && (!continueBatch() || budget.isSpent())) {
+                return 1;
             }
         }
         // Whoever loads a snapshot rings when it is done.
@@ -121,40 +118,86 @@ public final class Applier implements Stage {
         return "applier";
     }
 
-    private void apply(ApplyBatch batch) {
+    private void begin(ApplyBatch batch) {
+        current = batch;
+        entriesDone = 0;
+        readsDone = -1;
         if (batch.install() != null && batch.install().index() > store.appliedIndex()) {
-            loading = batch;
             store.beginCatchingUp();
             store.startLoad();
             order(new SnapshotTask.Load(batch.install()));
-            return;
-        }
-        if (!batch.entries().isEmpty() && batch.entries().size() < CATCHING_UP_ENTRIES_MIN) {
+        } else if (!batch.entries().isEmpty() && batch.entries().size() < CATCHING_UP_ENTRIES_MIN) {
             store.endCatchingUp();
         }
-        applyEntries(batch);
+    }
+
+    /** Returns false if the budget ran out before the end of the batch. */
+    private boolean continueBatch() {
+        ApplyBatch batch = current;
+        if (readsDone < 0) {
+            if (!continueEntries(batch.firstIndex(), batch.entries())) {
+                return false;
+            }
+            orderSnapshot(batch);
+            acknowledge(batch);
+            queries.beginBatch();
+            readsDone = 0;
+        }
+        while (readsDone < batch.reads().size()) {
+            if (budget.isSpent()) {
+                return false;
+            }
+            answer(queries.run(batch, batch.reads().get(readsDone++)));
+        }
+        listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
+        current = null;
+        return true;
     }
 
     /** Applies committed entries in order; by recovery, before any turn. */
     public void apply(long firstIndex, List<Entry> entries) {
-        long index = firstIndex;
-        store.beginUpTo(index + entries.size() - 1);
-        for (int i = 0; i < entries.size(); i++, index++) {
-            if (i % ENTRIES_AHEAD == 0) {
-                prefetch(entries, i);
-            }
-            // A snapshot may have brought more than it was loaded for.
-            if (index > store.appliedIndex()) {
-                apply(index, entries.get(i));
-            }
-        }
-        if (index - 1 > store.appliedIndex()) {
-            store.advanceTo(index - 1);
-        }
+        entriesDone = 0;
+        do {
+            budget.beginTurn();
+        } while (!continueEntries(firstIndex, entries));
     }
 
-    private void applyEntries(ApplyBatch batch) {
-        apply(batch.firstIndex(), batch.entries());
+    /** Returns false if the budget ran out before the last entry was applied. */
+    private boolean continueEntries(long firstIndex, List<Entry> entries) {
+        long lastIndex = firstIndex + entries.size() - 1;
+        store.beginUpTo(lastIndex);
+        for (; entriesDone < entries.size(); entriesDone++) {
+            if (entriesDone % ENTRIES_AHEAD == 0) {
+                prefetch(entries, entriesDone);
+            }
+            long index = firstIndex + entriesDone;
+            // A snapshot may have brought more than it was loaded for.
+            if (index > store.appliedIndex() && !continueEntry(index, entries.get(entriesDone))) {
+                return false;
+            }
+        }
+        if (lastIndex > store.appliedIndex()) {
+            store.advanceTo(lastIndex);
+        }
+        return true;
+    }
+
+    private boolean continueEntry(long index, Entry entry) {
+        if (!store.isInTransaction()) {
+            boolean isLong = entry.length() > LineParser.STEP_BYTES;
+            if (budget.isSpent() || (isLong && !budget.finish(() -> parser.decodeSome(entry)))) {
+                return false;
+            }
+            parser.parse(entry);
+            budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, entry.keyHash(), parser));
+        }
+        while (store.isInTransaction() && !budget.isSpent()) {
+            budget.spend(TurnBudget.ITEM_BYTES + store.applyNextChange(parser));
+        }
+        return !store.isInTransaction();
+    }
+
+    private void orderSnapshot(ApplyBatch batch) {
         if (batch.snapshot() != null) {
             SnapshotHeader header = batch.snapshot().header().withSwitchAt(store.switchIndex());
             // After a snapshot that brought more than it was loaded for, the state is not the one that was asked for.
@@ -164,7 +207,6 @@ public final class Applier implements Stage {
                             ? new SnapshotTask.Write(header, batch.snapshot().sessions(), store.snapshot())
                             : new SnapshotTask.Decline(header.last()));
         }
-        answer(batch);
     }
 
     private void prefetch(List<Entry> entries, int from) {
@@ -181,71 +223,13 @@ public final class Applier implements Stage {
         }
     }
 
-    private void answer(ApplyBatch batch) {
+    private void acknowledge(ApplyBatch batch) {
         if (!batch.writes().isEmpty()) {
             answer(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
         }
         for (Answer verdict : batch.verdicts()) {
             answer(verdict);
         }
-        for (ApplyBatch.Read read : batch.reads()) {
-            answer(read(batch, read));
-        }
-        listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
-    }
-
-    /** Between two batches, so all keys are of one state. */
-    private Answer read(ApplyBatch batch, ApplyBatch.Read read) {
-        if (readBytes > READ_BYTES_A_TURN) {
-            return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
-        }
-        return read.query() instanceof Query.Scan scan
-                ? scan(batch, read.ticket(), scan)
-                : find(batch, read.ticket(), ((Query.Keys) read.query()).keys());
-    }
-
-    private Answer scan(ApplyBatch batch, long ticket, Query.Scan scan) {
-        KeyTree tree = store.keys();
-        int from = tree.rank(scan.span().start());
-        int to = scan.span().end() == null
-                ? tree.size()
-                : Math.max(from, tree.rank(scan.span().end()));
-        int count = Math.min(scan.limit(), to - from);
-        List<byte[]> keys = scan.reverse() ? tree.keys(to - count, to) : tree.keys(from, from + count);
-        if (scan.reverse()) {
-            Collections.reverse(keys);
-        }
-        List<byte[]> found = new ArrayList<>(count);
-        long pageBytes = 0;
-        for (byte[] key : keys) {
-            byte[] keyValue = scan.keysOnly() ? store.findStamped(key) : store.find(key);
-            pageBytes += key.length + KeyValue.valueLength(keyValue);
-            if (pageBytes > Limits.PAGE_BYTES_MAX && !found.isEmpty()) {
-                break;
-            }
-            found.add(keyValue);
-        }
-        readBytes += pageBytes + count * SCANNED_KEY_BYTES;
-        return new Answer.Page(ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from);
-    }
-
-    private Answer find(ApplyBatch batch, long ticket, List<byte[]> keys) {
-        List<byte[]> found = new ArrayList<>(keys.size());
-        long bytesBefore = readBytes;
-        for (byte[] key : keys) {
-            byte[] keyValue = store.find(key);
-            found.add(keyValue);
-            readBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
-            if (readBytes - bytesBefore > Limits.ANSWER_BYTES_MAX) {
-                return new Answer.Invalid(ticket, Limits.ANSWER_TOO_LARGE);
-            }
-        }
-        return new Reply(ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
-    }
-
-    private void apply(long index, Entry entry) {
-        parser.parse(entry.bytes(), entry.offset(), entry.length());
-        store.apply(index, entry.keyHash(), parser);
     }
 
     private void answer(Answer answer) {

@@ -201,6 +201,12 @@ final class KeyTable {
         return length == null ? -1 : length;
     }
 
+    /** The same without the bytes of a deadline. */
+    int ownValueLength(long hash, byte[] key) {
+        Integer length = read(hash, key, Slabs::ownValueLength);
+        return length == null ? -1 : length;
+    }
+
     /** What is wanted of a record. */
     private interface Part<T> {
         T of(byte[] slab, int offset);

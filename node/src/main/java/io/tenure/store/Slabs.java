@@ -156,6 +156,11 @@ final class Slabs {
         return length < VALUE_LENGTH ? length : slab.length - HEADER_BYTES - keyLength(slab, offset);
     }
 
+    /** Without the deadline. */
+    static int ownValueLength(byte[] slab, int offset) {
+        return valueLength(slab, offset) - deadlineBytes(deadlineMillis(slab, offset));
+    }
+
     private static int header(byte[] slab, int offset) {
         return (int) INTS.get(slab, offset);
     }

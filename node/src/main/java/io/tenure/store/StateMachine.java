@@ -90,7 +90,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
 
     @Override
     public boolean holdsAsLong(byte[] key, int valueLength) {
-        return valueLength(key) >= valueLength;
+        return values.valueLength(KeyHash.of(key), key) >= valueLength;
     }
 
     /** What slabs, slots and trees take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
@@ -179,9 +179,9 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return withRevision(values.getStamped(KeyHash.of(key), key));
     }
 
-    /** In bytes, with those of a deadline; -1 if the key is absent. */
+    /** In bytes; -1 if the key is absent. */
     public int valueLength(byte[] key) {
-        return values.valueLength(KeyHash.of(key), key);
+        return values.ownValueLength(KeyHash.of(key), key);
     }
 
     private byte[] withRevision(byte[] found) {
@@ -257,25 +257,44 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** Does what the line at {@code index} says, which {@code line} has just parsed; visible at once, covered by the next {@link #advanceTo}. */
-    void apply(long index, long keyHash, LineParser line) {
+    /**
+     * Does what the line at {@code index} says, which {@code line} has just parsed; visible at once, covered by the next {@link #advanceTo}.
+     * Of a TXN it makes only the first change. {@link #applyNextChange} has to follow for as long as {@link #isInTransaction}.
+     *
+     * @return the size of the value that it has written
+     */
+    int apply(long index, long keyHash, LineParser line) {
         // Snapshots of the first format have no revisions, and all nodes must tell the same.
         revision = switchIndex == 0 ? 0 : index;
-        switch (line.operation()) {
+        return switch (line.operation()) {
             case SET, DEL, EXPIRE -> change(keyHash, line);
             case TXN -> {
                 transactionMark.incrementAndGet();
-                do {
-                    change(line.changedKeyHash(), line);
-                } while (line.nextChange());
-                transactionMark.incrementAndGet();
+                yield applyNextChange(line);
             }
-            case FORMAT -> switchIndex = index;
-            case NO_OP -> {}
-        }
+            case FORMAT -> {
+                switchIndex = index;
+                yield 0;
+            }
+            case NO_OP -> 0;
+        };
     }
 
-    private void change(long keyHash, LineParser line) {
+    /** Whether a TXN is half applied. Readers notice that by {@link #transactionMark}. */
+    boolean isInTransaction() {
+        return transactionMark.get() % 2 != 0;
+    }
+
+    /** Continues a TXN, and returns the size of the value that it has written. */
+    int applyNextChange(LineParser line) {
+        int bytes = change(line.changedKeyHash(), line);
+        if (!line.nextChange()) {
+            transactionMark.incrementAndGet();
+        }
+        return bytes;
+    }
+
+    private int change(long keyHash, LineParser line) {
         switch (line.change()) {
             case SET -> line.giveKeyValue(keyHash, this);
             case DEL -> delete(keyHash, KeyValue.keyBytes(line.keyValue()));
@@ -283,10 +302,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
                 byte[] found = values.get(keyHash, KeyValue.keyBytes(line.keyValue()));
                 if (found != null) {
                     set(keyHash, KeyValue.stamp(found, KeyValue.revision(found), line.deadlineMillis()));
+                    return KeyValue.valueLength(found);
                 }
             }
             default -> throw new IllegalArgumentException(line.change() + " changes no key");
         }
+        return line.valueLength();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.tenure.entry.KeyHash;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.raft.Entry;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -23,9 +24,14 @@ final class PendingKeys {
         /** Null once it is parsed. */
         private Entry line;
 
+        private Operation operation;
         private byte[] keyValue;
-        private boolean isPresent;
-        private int copiedBytes;
+
+        /** The SET or DEL that decides the value: this one unless it is an EXPIRE; null if the store has the value. */
+        private Pending source;
+
+        private boolean isSourceKnown;
+        private boolean isApplied;
 
         private Pending(long index, long keyHash) {
             this.index = index;
@@ -36,89 +42,134 @@ final class PendingKeys {
             return index;
         }
 
-        /** As a {@link KeyValue}; null if the key is absent. */
+        /** Whether it only changes the expiry time of a key whose value is in the store. */
+        boolean renewsStoredKey() {
+            return source == null;
+        }
+
+        /** As a {@link KeyValue}, whose expiry time may be outdated; null if the key is absent or {@link #renewsStoredKey}. */
         byte[] keyValue() {
-            return isPresent ? keyValue : null;
+            return source != null && source.operation == Operation.SET ? source.keyValue : null;
+        }
+
+        /** In cluster time; 0 if the key does not expire. */
+        long deadlineMillis() {
+            return KeyValue.deadlineMillis(keyValue);
+        }
+
+        /** An applied change is left to the store. */
+        private Pending older() {
+            return older == null || older.isApplied ? null : older;
+        }
+
+        private void describe(Operation what, byte[] changed) {
+            operation = what;
+            keyValue = changed;
+            isSourceKnown = what != Operation.EXPIRE;
+            source = isSourceKnown ? this : null;
+        }
+
+        private boolean isOf(byte[] key) {
+            return KeyValue.hasKey(keyValue, key, 0, key.length);
         }
     }
 
     private final LineParser parser = new LineParser();
     private final Map<Long, Pending> newestByHash = new HashMap<>();
     private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
-    private long copiedBytes;
+    private long unparsedBytes;
 
     /** Changes that are noted. */
     int size() {
         return inLogOrder.size();
     }
 
-    /** Of values that are kept here though no line has them. */
-    long copiedBytes() {
-        return copiedBytes;
+    /** The size of the lines that {@link #newest} may have to parse. */
+    long unparsedBytes() {
+        return unparsedBytes;
     }
 
     /** Notes a line that is one SET or one DEL. */
     void addLine(long index, Entry line) {
         Pending added = new Pending(index, line.keyHash());
         added.line = line;
+        unparsedBytes += line.length();
         add(added);
     }
 
-    /** Notes a key with its value, or without as it is absent. */
-    void addChange(long index, byte[] keyValue, boolean isPresent) {
+    /** Records a SET, DEL or EXPIRE of a line that is parsed already. */
+    void addChange(long index, Operation operation, byte[] keyValue) {
         Pending added = new Pending(index, KeyValue.keyHash(keyValue));
-        added.keyValue = keyValue;
-        added.isPresent = isPresent;
+        added.describe(operation, keyValue);
         add(added);
-    }
-
-    /** Notes a key whose value is a copy, which is kept until the key changes again. */
-    void addCopy(long index, byte[] keyValue) {
-        addChange(index, keyValue, true);
-        inLogOrder.getLast().copiedBytes = keyValue.length;
-        copiedBytes += keyValue.length;
     }
 
     private void add(Pending added) {
         added.older = newestByHash.put(added.keyHash, added);
         inLogOrder.add(added);
-        if (added.older != null && added.older.copiedBytes > 0) {
-            letGoIfReplaced(added.older);
-        }
     }
 
-    private void letGoIfReplaced(Pending copy) {
-        byte[] key = KeyValue.keyBytes(copy.keyValue);
-        if (newest(key) != copy) {
-            copiedBytes -= copy.copiedBytes;
-            copy.copiedBytes = 0;
-            copy.keyValue = KeyValue.copyOf(key, 0, key.length, 0);
+    /** Parses what {@link #newest} needs for this key. Returns false if the budget ran out first. */
+    boolean prepare(byte[] key, TurnBudget budget) {
+        for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older()) {
+            Entry line = each.line;
+            if (line != null) {
+                if (budget.isSpent() || !budget.finish(() -> parser.decodeSome(line))) {
+                    return false;
+                }
+                parse(each);
+                budget.spend(line.length());
+            }
+            if (each.isSourceKnown && each.isOf(key)) {
+                break;
+            }
         }
+        return true;
     }
 
     /** The newest change of the key; null if there is none. */
     Pending newest(byte[] key) {
-        for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older) {
-            if (each.line != null) {
-                parser.parse(each.line.bytes(), each.line.offset(), each.line.length());
-                each.keyValue = KeyValue.stamp(parser.keyValue(), each.index, parser.deadlineMillis());
-                each.isPresent = parser.change() == Operation.SET;
-                each.line = null;
+        Pending newest = firstOf(key, newestByHash.get(KeyHash.of(key)));
+        if (newest != null && !newest.isSourceKnown) {
+            Pending before = newest;
+            while (before != null && !before.isSourceKnown) {
+                before = firstOf(key, before.older());
             }
-            if (KeyValue.hasKey(each.keyValue, key, 0, key.length)) {
+            newest.source = before == null ? null : before.source;
+            newest.isSourceKnown = true;
+        }
+        return newest;
+    }
+
+    private Pending firstOf(byte[] key, Pending from) {
+        for (Pending each = from; each != null; each = each.older()) {
+            if (each.line != null) {
+                parse(each);
+            }
+            if (each.isOf(key)) {
                 return each;
             }
         }
         return null;
     }
 
+    private void parse(Pending pending) {
+        parser.parse(pending.line);
+        pending.describe(parser.change(), KeyValue.stamp(parser.keyValue(), pending.index, parser.deadlineMillis()));
+        dropLine(pending);
+    }
+
+    private void dropLine(Pending pending) {
+        unparsedBytes -= pending.line == null ? 0 : pending.line.length();
+        pending.line = null;
+    }
+
     /** Forgets what lines up to this one do. */
     void forgetUpTo(long index) {
         while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
             Pending oldest = inLogOrder.remove();
-            copiedBytes -= oldest.copiedBytes;
-            // A newer one may still lead here. What it finds is true, and not counted any more.
-            oldest.copiedBytes = 0;
+            dropLine(oldest);
+            oldest.isApplied = true;
             oldest.older = null;
             newestByHash.remove(oldest.keyHash, oldest);
         }

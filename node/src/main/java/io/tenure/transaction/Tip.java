@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
 import io.tenure.store.Deadlines;
 import io.tenure.store.StateMachine;
 import io.tenure.transaction.PendingKeys.Pending;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The keys as they will be once all of a leader's log is applied: the store, and over it what the lines beyond it do. Those are read only when
@@ -18,62 +21,81 @@ import io.tenure.transaction.PendingKeys.Pending;
 public final class Tip {
     private static final int CHANGES_MAX = 1_000_000;
 
-    /** Of values that are copied in one turn, which holds up the core; and of those that are kept here though no line has them. */
-    private static final long COPIED_BYTES_MAX = 16 << 20;
+    /** So little is parsed on demand, without preparation. */
+    private static final long UNPREPARED_BYTES_MAX = 256 << 10;
 
     private final RaftLog log;
     private final StateMachine store;
+    private final TurnBudget budget;
     private final LineParser parser = new LineParser();
 
     private final PendingKeys pending = new PendingKeys();
 
+    private long appliedIndex;
     private long readIndex;
-    private long copiedInTurnBytes;
     private long switchIndex;
 
-    /** Of a log that keeps in memory all that {@code store} has not applied. */
-    public Tip(RaftLog log, StateMachine store) {
+    /** Of a log that keeps in memory all that {@code store} has not applied. Its work is charged to {@code budget}. */
+    public Tip(RaftLog log, StateMachine store, TurnBudget budget) {
+        this.budget = budget;
         this.log = log;
         this.store = store;
     }
 
-    /** Reads what was appended since the last time; false if nothing can be judged before the next turn, or before more is applied. */
-    public boolean catchUp() {
-        long applied = forgetApplied();
-        if (applied < log.base().index()) {
+    /**
+     * Does the parsing that {@link #catchUp} and a look at these keys would need, so that they are quick. Returns false if the turn's
+     * budget ran out first; the next call continues.
+     */
+    public boolean prepare(List<ByteString> keys) {
+        if (!readAppended(true)) {
             return false;
         }
-        switchIndex = Math.max(switchIndex, store.switchIndex());
-        for (readIndex = Math.max(readIndex, applied); readIndex < log.lastIndex() && readsOn(); readIndex++) {
-            read(readIndex + 1);
-        }
-        return readIndex == log.lastIndex() && !isBusy();
+        return pending.unparsedBytes() <= UNPREPARED_BYTES_MAX
+                || keys.stream().allMatch(key -> pending.prepare(key.toByteArray(), budget));
     }
 
-    /** Not beyond the switch of formats until the store has that: only the store knows the keys from before, which an EXPIRE copies. */
-    private boolean readsOn() {
-        return !isBusy() && (switchIndex == 0 || store.switchIndex() > 0);
+    /** Whether {@link #catchUp} and a look at any key are quick without {@link #prepare}. */
+    public boolean isPrepared() {
+        return readAppended(true) && pending.unparsedBytes() <= UNPREPARED_BYTES_MAX;
     }
 
-    private boolean isBusy() {
-        return pending.size() >= CHANGES_MAX || Math.max(pending.copiedBytes(), copiedInTurnBytes) > COPIED_BYTES_MAX;
+    /** Reads what was appended since the last time; false if nothing can be judged before more is applied. */
+    public boolean catchUp() {
+        readAppended(false);
+        return readIndex == log.lastIndex()
+                && pending.size() < CHANGES_MAX
+                && appliedIndex >= log.base().index();
     }
 
-    /** The core has had its turn. */
-    public void beginTurn() {
-        copiedInTurnBytes = 0;
+    /** Returns false if it has paused for the budget. */
+    private boolean readAppended(boolean mayPause) {
         forgetApplied();
+        if (appliedIndex < log.base().index()) {
+            return true;
+        }
+        switchIndex = Math.max(switchIndex, store.switchIndex());
+        for (readIndex = Math.max(readIndex, appliedIndex); readIndex < log.lastIndex() && readsOn(); readIndex++) {
+            Entry entry = log.entry(readIndex + 1);
+            if (Operation.SET.begins(entry) || Operation.DEL.begins(entry)) {
+                pending.addLine(readIndex + 1, entry);
+            } else if (mayPause && (budget.isSpent() || !budget.finish(() -> parser.decodeSome(entry)))) {
+                return false;
+            } else {
+                readChanges(readIndex + 1, entry);
+            }
+        }
+        return true;
     }
 
-    void onCopied(int bytes) {
-        copiedInTurnBytes += bytes;
+    /** Not beyond the format upgrade until the store has that: only the store knows the keys from before. */
+    private boolean readsOn() {
+        return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }
 
-    /** Leaves to the store what that has by now; returns up to which index. */
-    private long forgetApplied() {
-        long applied = store.appliedIndex();
-        pending.forgetUpTo(applied);
-        return applied;
+    /** Leaves to the store what that has by now. */
+    public void forgetApplied() {
+        appliedIndex = store.appliedIndex();
+        pending.forgetUpTo(appliedIndex);
     }
 
     /** Whether the log has the switch of formats, applied or not. */
@@ -84,69 +106,64 @@ public final class Tip {
     /**
      * A key at the tip.
      *
-     * @param keyValue null if it is absent
+     * @param state null if it is absent
      * @param index of the newest line that touches it, deletions included; 0 if the store has that
      */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared, and the array never changes.
-    record Found(byte[] keyValue, long index) {}
+    record Found(KeyState state, long index) {}
 
-    /** Looks a key up; unless {@code withValue}, its value may be left empty. */
-    Found find(byte[] key, boolean withValue) {
+    /** Looks a key up, without its value. */
+    Found find(byte[] key) {
         Pending found = pending.newest(key);
-        return found == null
-                ? new Found(withValue ? store.find(key) : store.findStamped(key), 0)
-                : new Found(found.keyValue(), found.index());
+        byte[] keyValue = isStored(found) ? store.findStamped(key) : found.keyValue();
+        long index = found == null ? 0 : found.index();
+        if (keyValue == null) {
+            return new Found(null, index);
+        }
+        long deadlineMillis = found == null ? KeyValue.deadlineMillis(keyValue) : found.deadlineMillis();
+        return new Found(new KeyState(KeyValue.revision(keyValue), deadlineMillis, true, ByteString.EMPTY), index);
+    }
+
+    private static boolean isStored(Pending found) {
+        return found == null || found.renewsStoredKey();
+    }
+
+    /** The value of a key that is present. Nobody may change its array. */
+    ByteBuffer value(byte[] key) {
+        Pending found = pending.newest(key);
+        byte[] keyValue = isStored(found) ? store.find(key) : found.keyValue();
+        budget.spend(keyValue.length);
+        return ByteBuffer.wrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    }
+
+    /** The length of the value of a key that is present, in bytes. */
+    int valueLength(byte[] key) {
+        Pending found = pending.newest(key);
+        return isStored(found) ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
     }
 
     /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
     public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
-        byte[] found = find(key, false).keyValue();
-        return found == null
-                ? revision == 0
-                : KeyValue.revision(found) == revision && KeyValue.deadlineMillis(found) == Deadlines.NONE;
+        KeyState found = find(key).state();
+        return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == Deadlines.NONE;
     }
 
     /** Whether the key is there with a deadline that has come. */
     public boolean isOverdue(ByteString key, long nowMillis) {
-        byte[] found = find(key.toByteArray(), false).keyValue();
-        return found != null
-                && KeyValue.deadlineMillis(found) != Deadlines.NONE
-                && KeyValue.deadlineMillis(found) <= nowMillis;
+        KeyState found = find(key.toByteArray()).state();
+        return found != null && found.deadlineMillis != Deadlines.NONE && found.deadlineMillis <= nowMillis;
     }
 
-    /** Of a key that is there, in bytes. */
-    int valueLength(byte[] key) {
-        Pending found = pending.newest(key);
-        return found == null ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
-    }
-
-    private void read(long index) {
-        Entry entry = log.entry(index);
-        if (Operation.SET.begins(entry) || Operation.DEL.begins(entry)) {
-            pending.addLine(index, entry);
-            return;
-        }
-        parser.parse(entry.bytes(), entry.offset(), entry.length());
+    private void readChanges(long index, Entry entry) {
+        parser.parse(entry);
         if (parser.operation() == Operation.FORMAT) {
             // Nothing is judged before this is applied, and with it all before.
             switchIndex = index;
             pending.forgetUpTo(index);
         }
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
-            byte[] told = KeyValue.stamp(parser.keyValue(), index, parser.deadlineMillis());
-            // If the store is ahead of this line, so is a line that is yet to be read here.
-            byte[] renewed = parser.change() == Operation.EXPIRE
-                    ? withDeadline(find(KeyValue.keyBytes(told), true).keyValue(), parser.deadlineMillis())
-                    : null;
-            if (renewed == null) {
-                pending.addChange(index, told, parser.change() == Operation.SET);
-            } else {
-                pending.addCopy(index, renewed);
-            }
+            byte[] changed = KeyValue.stamp(parser.keyValue(), index, parser.deadlineMillis());
+            pending.addChange(index, parser.change(), changed);
+            budget.spend(TurnBudget.ITEM_BYTES + changed.length);
         }
-    }
-
-    static byte[] withDeadline(byte[] keyValue, long deadlineMillis) {
-        return keyValue == null ? null : KeyValue.stamp(keyValue.clone(), KeyValue.revision(keyValue), deadlineMillis);
     }
 }

@@ -5,8 +5,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.entry.Change;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.Operation;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.handoff.Verdict;
 import io.tenure.handoff.Version;
+import io.tenure.protocol.Decimals;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
@@ -22,18 +24,32 @@ import java.util.Map;
 /** One transaction, played on the {@link Tip} without changing it: what its client is told, and what the log is to say. */
 public final class Trial {
 
-    /** Of all values that are copied on the way, which holds up the core. */
-    private static final long COPIED_BYTES_MAX = 64 << 20;
+    /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
+    private static final long RENEWED_BYTES_MAX = 64 << 20;
 
-    /** A key that a step has changed. Of what it was before, the value is not kept: a thousand large ones may be deleted at once. */
+    /** A step takes about as long as encoding so many bytes. */
+    private static final int STEP_WORK_BYTES = 512;
+
+    /** A key that a step has changed. */
     private static final class Draft {
         private final boolean wasPresent;
         private final long deadlineBefore;
-        private byte[] after;
+        private KeyState after;
 
-        private Draft(byte[] before) {
+        private Draft(KeyState before) {
             wasPresent = before != null;
             deadlineBefore = deadline(before);
+        }
+
+        /** What the log has to say of the key; null if it ends as it began. */
+        private Operation operation() {
+            if (revision(after) == Version.OWN_REVISION) {
+                return Operation.SET;
+            }
+            if (after == null) {
+                return wasPresent ? Operation.DEL : null;
+            }
+            return after.deadlineMillis == deadlineBefore ? null : Operation.EXPIRE;
         }
     }
 
@@ -43,26 +59,35 @@ public final class Trial {
     private final long nowMillis;
     private final Map<ByteString, Draft> drafts = new LinkedHashMap<>();
     private final List<Change> changes = new ArrayList<>(1);
-    private final Verdict verdict;
-    private final boolean needsValues;
+    private final List<Verdict.Step> steps;
+
+    /** Null until {@link #proceed} has finished. */
+    private Verdict verdict;
+
     private long restsOnIndex;
-    private long copiedBytes;
     private long answerBytes;
-    private long draftBytes;
 
     /** A condition and its step are mostly of one key. */
     private ByteString foundKey;
 
-    private byte[] found;
+    private KeyState found;
 
-    /** Judges a well-formed request by a tip that has caught up; its deadlines count from {@code nowMillis} of cluster time. */
-    public Trial(TransactionRequest request, Tip tip, int valueBytesMax, long nowMillis) throws TooLargeException {
+    /** Prepares to evaluate a well-formed request by a tip that has caught up; its deadlines count from {@code nowMillis} of cluster time. */
+    public Trial(TransactionRequest request, Tip tip, int valueBytesMax, long nowMillis) {
         this.nowMillis = nowMillis;
         this.request = request;
         this.tip = tip;
         this.valueBytesMax = valueBytesMax;
-        needsValues = needsValues(request);
-        verdict = judge();
+        steps = new ArrayList<>(request.getStepsCount());
+    }
+
+    /**
+     * Evaluates the transaction, and returns false if the budget ran out first. The next call continues, and nothing may be appended to
+     * the log in between. The other methods are valid once this has returned true.
+     */
+    public boolean proceed(TurnBudget budget) throws TooLargeException {
+        verdict = judge(budget);
+        return verdict != null;
     }
 
     public Verdict verdict() {
@@ -101,43 +126,22 @@ public final class Trial {
         long bytes = deadlineBytes(memory);
         for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
             Draft draft = each.getValue();
-            int keyLength = each.getKey().size();
-            bytes += draft.after == null ? 0 : memory.addedBytes(keyLength, KeyValue.valueLength(draft.after));
-            bytes -= draft.wasPresent
-                    ? memory.addedBytes(keyLength, tip.valueLength(each.getKey().toByteArray()))
-                    : 0;
+            ByteString key = each.getKey();
+            bytes += draft.after == null ? 0 : memory.addedBytes(key.size(), length(key, draft.after));
+            bytes -= draft.wasPresent ? memory.addedBytes(key.size(), tip.valueLength(key.toByteArray())) : 0;
         }
         return bytes > 0;
     }
 
     private long deadlineBytes(DataMemory memory) {
         long bytes = 0;
-        for (Draft draft : drafts.values()) {
+        for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
+            Draft draft = each.getValue();
             if (draft.deadlineBefore == 0 && deadline(draft.after) != 0) {
-                bytes += memory.deadlineBytes(KeyValue.keyLength(draft.after));
+                bytes += memory.deadlineBytes(each.getKey().size());
             }
         }
         return bytes;
-    }
-
-    /** To set or delete a key, by presence or revision, its value need not be copied. */
-    private static boolean needsValues(TransactionRequest request) {
-        for (KeyStep step : request.getStepsList()) {
-            boolean replaces = step.getKind() == StepKind.SET || step.getKind() == StepKind.DELETE;
-            if (!replaces || step.getReturnPrevious() || comparesValue(step.getConditionsList())) {
-                return true;
-            }
-        }
-        return comparesValue(request.getConditionsList());
-    }
-
-    private static boolean comparesValue(List<KeyCondition> conditions) {
-        for (KeyCondition condition : conditions) {
-            if (condition.hasValue()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean onlyReads() {
@@ -148,32 +152,35 @@ public final class Trial {
         return needsLine() || onlyReads();
     }
 
-    private Verdict judge() throws TooLargeException {
-        int failedAt = firstFailing(request.getConditionsList());
+    private Verdict judge(TurnBudget budget) throws TooLargeException {
+        int failedAt = steps.isEmpty() ? firstFailing(request.getConditionsList()) : -1;
         if (failedAt >= 0) {
             return failed(failedAt, request.getConditions(failedAt).getKey());
         }
-        List<Verdict.Step> steps = new ArrayList<>(request.getStepsCount());
-        for (KeyStep step : request.getStepsList()) {
+        while (steps.size() < request.getStepsCount()) {
+            KeyStep step = request.getSteps(steps.size());
             Verdict.Step taken = take(step);
             if (taken == null) {
                 return failed(request.getConditionsCount() + steps.size(), step.getKey());
             }
             steps.add(taken);
+            budget.spend(STEP_WORK_BYTES + step.getKey().size());
+            if (budget.isSpent() && steps.size() < request.getStepsCount()) {
+                return null;
+            }
         }
+        checkSize();
         drafts.forEach(this::addChange);
-        checkWritten();
         return new Verdict(true, !changes.isEmpty(), isSettled(), false, 0, null, steps, nowMillis);
     }
 
-    private Verdict failed(int at, ByteString key) throws TooLargeException {
-        byte[] present = tip.find(key.toByteArray(), true).keyValue();
-        countCopy(present);
-        return new Verdict(false, false, isSettled(), false, at, version(present), List.of(), nowMillis);
+    private Verdict failed(int at, ByteString key) {
+        KeyState present = tip.find(key.toByteArray()).state();
+        return new Verdict(false, false, isSettled(), false, at, version(key, present), List.of(), nowMillis);
     }
 
     /** Its place; -1 if all hold. */
-    private int firstFailing(List<KeyCondition> conditions) throws TooLargeException {
+    private int firstFailing(List<KeyCondition> conditions) {
         for (int i = 0; i < conditions.size(); i++) {
             if (!holds(conditions.get(i), find(conditions.get(i).getKey()))) {
                 return i;
@@ -182,18 +189,20 @@ public final class Trial {
         return -1;
     }
 
-    private boolean holds(KeyCondition condition, byte[] keyValue) {
+    private boolean holds(KeyCondition condition, KeyState state) {
         return switch (condition.getTestCase()) {
-            case PRESENT -> condition.getPresent() == (keyValue != null);
-            case VALUE -> keyValue != null && condition.getValue().equals(value(keyValue));
-            case REVISION -> revision(keyValue) == condition.getRevision();
-            case REVISION_AT_MOST -> revision(keyValue) <= condition.getRevisionAtMost();
-            case DEADLINE_MILLIS -> deadline(keyValue) == condition.getDeadlineMillis();
+            case PRESENT -> condition.getPresent() == (state != null);
+            case VALUE ->
+                state != null
+                        && condition.getValue().size() == length(condition.getKey(), state)
+                        && condition.getValue().equals(value(condition.getKey(), state));
+            case REVISION -> revision(state) == condition.getRevision();
+            case REVISION_AT_MOST -> revision(state) <= condition.getRevisionAtMost();
+            case DEADLINE_MILLIS -> deadline(state) == condition.getDeadlineMillis();
             case EXPIRES_WITHIN_MILLIS ->
-                deadline(keyValue) != 0 && deadline(keyValue) - nowMillis < condition.getExpiresWithinMillis();
-            case OUTLASTS_MILLIS ->
-                deadline(keyValue) == 0 || deadline(keyValue) - nowMillis > condition.getOutlastsMillis();
-            case REVISION_NOT -> revision(keyValue) != condition.getRevisionNot();
+                deadline(state) != 0 && deadline(state) - nowMillis < condition.getExpiresWithinMillis();
+            case OUTLASTS_MILLIS -> deadline(state) == 0 || deadline(state) - nowMillis > condition.getOutlastsMillis();
+            case REVISION_NOT -> revision(state) != condition.getRevisionNot();
             case TEST_NOT_SET -> throw new IllegalArgumentException("a condition without a test");
         };
     }
@@ -201,8 +210,8 @@ public final class Trial {
     /** Null if the transaction fails by it. */
     private Verdict.Step take(KeyStep step) throws TooLargeException {
         boolean isSkipped = firstFailing(step.getConditionsList()) >= 0;
-        byte[] before = find(step.getKey());
-        Version previous = step.getReturnPrevious() ? version(before) : null;
+        KeyState before = find(step.getKey());
+        Version previous = step.getReturnPrevious() ? version(step.getKey(), before) : null;
         String sum = isSkipped ? "" : sum(step, before);
         answerBytes += (previous == null ? 0 : previous.bytes()) + (sum == null ? 0 : sum.length());
         if (answerBytes > Limits.ANSWER_BYTES_MAX) {
@@ -213,40 +222,53 @@ public final class Trial {
                     ? new Verdict.Step(true, false, revision(before), deadline(before), 0, "", previous)
                     : null;
         }
-        byte[] after = after(step, before, sum);
+        KeyState after = after(step, before, sum);
         if (after != before) {
-            draft(step.getKey(), before, after);
+            drafts.computeIfAbsent(step.getKey(), unused -> new Draft(before)).after = after;
         }
         long number = switch (step.getKind()) {
             case ADD -> Long.parseLong(sum);
-            case GET, APPEND -> value(after).size();
+            case GET, APPEND -> length(step.getKey(), after);
             default -> 0;
         };
         String decimal = step.getKind() == StepKind.ADD_DECIMAL ? sum : "";
         return new Verdict.Step(false, after != before, revision(after), deadline(after), number, decimal, previous);
     }
 
-    private static String sum(KeyStep step, byte[] before) {
-        return switch (step.getKind()) {
-            case ADD -> Sums.whole(before, step.getAmount());
-            case ADD_DECIMAL -> Sums.decimal(before, step.getValue());
-            default -> "";
-        };
+    private String sum(KeyStep step, KeyState before) {
+        if (step.getKind() != StepKind.ADD && step.getKind() != StepKind.ADD_DECIMAL) {
+            return "";
+        }
+        if (length(step.getKey(), before) > Decimals.CHARS_MAX) {
+            return null;
+        }
+        ByteString number = before == null ? null : value(step.getKey(), before);
+        return step.getKind() == StepKind.ADD
+                ? Sums.whole(number, step.getAmount())
+                : Sums.decimal(number, step.getValue());
     }
 
-    /** The key after the step: null if it is absent, the same array if nothing changes. */
-    private byte[] after(KeyStep step, byte[] before, String sum) throws TooLargeException {
+    /** The key after the step: null if it is absent, the same object if nothing changes. */
+    private KeyState after(KeyStep step, KeyState before, String sum) throws TooLargeException {
         long deadline = nextDeadline(step, deadline(before));
         if (deadline < 0) {
             return null;
         }
+        ByteString key = step.getKey();
         return switch (step.getKind()) {
             case GET -> before;
             case DELETE -> null;
-            case SET -> made(step.getKey(), step.getValue(), deadline);
-            case ADD, ADD_DECIMAL -> made(step.getKey(), ByteString.copyFromUtf8(sum), deadline(before));
-            case APPEND -> made(step.getKey(), value(before).concat(step.getValue()), deadline(before));
-            case EXPIRE -> deadline == deadline(before) ? before : Tip.withDeadline(before, deadline);
+            case SET -> written(key, false, step.getValue(), deadline);
+            case ADD, ADD_DECIMAL -> written(key, false, ByteString.copyFromUtf8(sum), deadline(before));
+            case APPEND ->
+                before == null
+                        ? written(key, false, step.getValue(), 0)
+                        : written(
+                                key, before.keepsValue, before.written.concat(step.getValue()), before.deadlineMillis);
+            case EXPIRE ->
+                before == null || deadline == before.deadlineMillis
+                        ? before
+                        : new KeyState(before.revision, deadline, before.keepsValue, before.written);
             case STEP_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a step of no kind");
         };
     }
@@ -265,69 +287,56 @@ public final class Trial {
         return isNoSooner || from + millis > nowMillis ? from + millis : -1;
     }
 
-    private byte[] made(ByteString key, ByteString value, long deadlineMillis) throws TooLargeException {
-        if (value.size() > valueBytesMax) {
+    private KeyState written(ByteString key, boolean keepsValue, ByteString bytes, long deadlineMillis)
+            throws TooLargeException {
+        KeyState state = new KeyState(Version.OWN_REVISION, deadlineMillis, keepsValue, bytes);
+        int length = length(key, state);
+        if (length > valueBytesMax) {
             throw new TooLargeException(
-                    "the value would have " + value.size() + " bytes; at most " + valueBytesMax + " are allowed");
+                    "the value would have " + length + " bytes; at most " + valueBytesMax + " are allowed");
         }
-        byte[] made = KeyValue.withRoom(key.size(), value.size());
-        key.copyTo(made, KeyValue.keyStart());
-        value.copyTo(made, KeyValue.valueStart(made));
-        return KeyValue.stamp(made, Version.OWN_REVISION, deadlineMillis);
+        return state;
     }
 
-    private void draft(ByteString key, byte[] before, byte[] after) throws TooLargeException {
-        Draft draft = drafts.computeIfAbsent(key, unused -> new Draft(before));
-        draftBytes += value(after).size() - value(draft.after).size();
-        draft.after = after;
-        if (draftBytes > Limits.VALUE_BYTES_MAX_HIGHEST + Limits.KEY_BYTES_MAX) {
-            throw tooMuch("changes", Limits.VALUE_BYTES_MAX_HIGHEST);
-        }
-        countCopy(after);
-    }
-
-    private byte[] find(ByteString key) throws TooLargeException {
+    private KeyState find(ByteString key) {
         Draft draft = drafts.get(key);
         if (draft != null) {
             return draft.after;
         }
         if (!key.equals(foundKey)) {
-            Tip.Found atTip = tip.find(key.toByteArray(), needsValues);
+            Tip.Found atTip = tip.find(key.toByteArray());
             restsOnIndex = Math.max(restsOnIndex, atTip.index());
             foundKey = key;
-            found = atTip.keyValue();
-            countCopy(needsValues ? found : null);
+            found = atTip.state();
         }
         return found;
     }
 
-    private void countCopy(byte[] keyValue) throws TooLargeException {
-        int bytes = keyValue == null ? 0 : keyValue.length;
-        tip.onCopied(bytes);
-        copiedBytes += bytes;
-        if (copiedBytes > COPIED_BYTES_MAX) {
-            throw tooMuch("touches", COPIED_BYTES_MAX);
-        }
-    }
-
     private void addChange(ByteString key, Draft draft) {
-        if (revision(draft.after) == Version.OWN_REVISION) {
-            changes.add(new Change(Operation.SET, draft.after));
-        } else if (draft.after == null && draft.wasPresent) {
-            changes.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
-        } else if (deadline(draft.after) != draft.deadlineBefore) {
-            changes.add(new Change(Operation.EXPIRE, draft.after));
+        Operation operation = draft.operation();
+        if (operation != null) {
+            ByteString value = operation.hasValue() ? value(key, draft.after) : ByteString.EMPTY;
+            byte[] made = KeyValue.withRoom(key.size(), value.size());
+            key.copyTo(made, KeyValue.keyStart());
+            value.copyTo(made, KeyValue.valueStart(made));
+            changes.add(new Change(operation, KeyValue.stamp(made, revision(draft.after), deadline(draft.after))));
         }
     }
 
-    private void checkWritten() throws TooLargeException {
-        long bytes = 0;
-        for (Change change : changes) {
-            bytes += KeyValue.keyLength(change.keyValue())
-                    + (change.operation().hasValue() ? KeyValue.valueLength(change.keyValue()) : 0);
+    private void checkSize() throws TooLargeException {
+        long writtenBytes = 0;
+        long renewedBytes = 0;
+        for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
+            Operation operation = each.getValue().operation();
+            int length = operation == null ? 0 : length(each.getKey(), each.getValue().after);
+            writtenBytes += (operation == null ? 0 : each.getKey().size()) + (operation == Operation.SET ? length : 0);
+            renewedBytes += operation == Operation.EXPIRE ? length : 0;
         }
-        if (bytes > valueBytesMax + Limits.KEY_BYTES_MAX) {
+        if (writtenBytes > valueBytesMax + Limits.KEY_BYTES_MAX) {
             throw tooMuch("writes", (long) valueBytesMax + Limits.KEY_BYTES_MAX);
+        }
+        if (renewedBytes > RENEWED_BYTES_MAX) {
+            throw tooMuch("changes the TTL of", RENEWED_BYTES_MAX);
         }
     }
 
@@ -336,27 +345,32 @@ public final class Trial {
                 "the transaction " + does + " more than " + bytesMax + " bytes of keys and values; split it");
     }
 
-    private static Version version(byte[] keyValue) {
-        return keyValue == null
-                ? Version.ABSENT
-                : new Version(
-                        ByteBuffer.wrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue)),
-                        revision(keyValue),
-                        deadline(keyValue));
+    private Version version(ByteString key, KeyState state) {
+        if (state == null) {
+            return Version.ABSENT;
+        }
+        ByteBuffer value = state.keepsValue && state.written.isEmpty()
+                ? tip.value(key.toByteArray())
+                : ByteBuffer.wrap(value(key, state).toByteArray());
+        return new Version(value, state.revision, state.deadlineMillis);
     }
 
-    private static ByteString value(byte[] keyValue) {
-        return keyValue == null
-                ? ByteString.EMPTY
-                : UnsafeByteOperations.unsafeWrap(
-                        keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    private ByteString value(ByteString key, KeyState state) {
+        return state.keepsValue
+                ? UnsafeByteOperations.unsafeWrap(tip.value(key.toByteArray())).concat(state.written)
+                : state.written;
     }
 
-    private static long revision(byte[] keyValue) {
-        return keyValue == null ? 0 : KeyValue.revision(keyValue);
+    /** Of the value, in bytes; 0 if the key is absent. */
+    private int length(ByteString key, KeyState state) {
+        return state == null ? 0 : (state.keepsValue ? tip.valueLength(key.toByteArray()) : 0) + state.written.size();
     }
 
-    private static long deadline(byte[] keyValue) {
-        return keyValue == null ? 0 : KeyValue.deadlineMillis(keyValue);
+    private static long revision(KeyState state) {
+        return state == null ? 0 : state.revision;
+    }
+
+    private static long deadline(KeyState state) {
+        return state == null ? 0 : state.deadlineMillis;
     }
 }

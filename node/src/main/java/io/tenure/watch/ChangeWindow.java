@@ -5,6 +5,7 @@ import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.entry.Operation;
 import io.tenure.handoff.Span;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.WatchReply;
@@ -75,9 +76,15 @@ final class ChangeWindow {
         lastIndex = index;
     }
 
+    /** Does the long part of {@link #add} for this entry. Returns false if the budget ran out first; the next call continues. */
+    boolean prepare(Entry entry, TurnBudget budget) {
+        return !budget.isSpent()
+                && (entry.length() <= LineParser.STEP_BYTES || budget.finish(() -> parser.decodeSome(entry)));
+    }
+
     /** Takes the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
     void add(Entry entry, Consumer<byte[]> changed) {
-        parser.parse(entry.bytes(), entry.offset(), entry.length());
+        parser.parse(entry);
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
             if (parser.change() != Operation.EXPIRE) {
                 byte[] keyValue = parser.keyValue();

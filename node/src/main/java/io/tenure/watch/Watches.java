@@ -5,8 +5,10 @@ import io.tenure.handoff.HistoryFeed;
 import io.tenure.handoff.Span;
 import io.tenure.handoff.Stage;
 import io.tenure.handoff.StoreReader;
+import io.tenure.handoff.TurnBudget;
 import io.tenure.protocol.proto.WatchReply;
 import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.raft.Entry;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -43,6 +45,9 @@ public final class Watches {
     private final Clock clock;
     private final BooleanSupplier isCurrent;
 
+    /** Limits parsing, which takes ten times longer for some bytes than for others. */
+    private final TurnBudget parsing;
+
     private final ChangeWindow recent = new ChangeWindow();
     private final ChangeWindow fromFiles = new ChangeWindow();
     private final TreeSet<Poll> all =
@@ -60,6 +65,9 @@ public final class Watches {
     /** Applied entries that are yet to be parsed, or null. */
     private HistoryFeed.Entries unparsed;
 
+    /** Entries from the files that are yet to be parsed, or null. */
+    private HistoryFeed.Entries unparsedFromFiles;
+
     private long pollBytes;
     private long askedIndex = HistoryFeed.NO_QUESTION;
     private long askAtNanos;
@@ -72,6 +80,7 @@ public final class Watches {
         this.store = store;
         this.clock = clock;
         this.isCurrent = isCurrent;
+        parsing = new TurnBudget(clock);
     }
 
     /** Takes a well-formed request, and may answer it at once; false if too many wait. */
@@ -117,15 +126,20 @@ public final class Watches {
         work = 0;
         // Before any search, and beside its share of work: under load answers become larger, and not later.
         takeApplied();
-        boolean hasMore = work >= WORK_A_TURN;
+        boolean hasMore = work >= WORK_A_TURN || parsing.isSpent();
         work = 0;
         release(now);
         takeFiles(now);
+        hasMore |= unparsedFromFiles != null;
         searchSome();
         if (!toSearch.isEmpty()) {
             return true;
         }
         while (!all.isEmpty() && now - all.first().dueNanos >= 0) {
+            if (work >= WORK_A_TURN) {
+                return true;
+            }
+            work += POLL_WORK;
             onDue(all.first());
         }
         if (wantsFiles() && now - askAtNanos >= 0) {
@@ -138,6 +152,7 @@ public final class Watches {
             recent.reset(0);
             fromFiles.reset(0);
             unparsed = null;
+            unparsedFromFiles = null;
         }
         return hasMore;
     }
@@ -153,11 +168,12 @@ public final class Watches {
     }
 
     private boolean wantsFiles() {
-        return !behind.isEmpty() && askedIndex == HistoryFeed.NO_QUESTION;
+        return !behind.isEmpty() && askedIndex == HistoryFeed.NO_QUESTION && unparsedFromFiles == null;
     }
 
     private void takeApplied() {
         recent.trim(feed.keptBytesMax());
+        parsing.beginTurn();
         while (work < WORK_A_TURN) {
             unparsed = unparsed == null ? feed.takeApplied() : unparsed;
             if (unparsed == null) {
@@ -168,8 +184,13 @@ public final class Watches {
                 all.forEach(this::wake);
                 recent.reset(unparsed.firstIndex() - 1);
             } else if (at < unparsed.entries().size()) {
-                work += unparsed.entries().get((int) at).length();
-                recent.add(unparsed.entries().get((int) at), this::onChanged);
+                Entry entry = unparsed.entries().get((int) at);
+                if (!recent.prepare(entry, parsing)) {
+                    break;
+                }
+                work += entry.length();
+                recent.add(entry, this::onChanged);
+                parsing.spend(entry.length());
             } else {
                 unparsed = null;
             }
@@ -220,9 +241,16 @@ public final class Watches {
 
     private void takeFiles(long now) {
         HistoryFeed.Entries read = askedIndex == HistoryFeed.NO_QUESTION ? null : feed.takeAnswer();
-        if (read == null) {
-            return;
+        if (read != null) {
+            beginFiles(now, read);
         }
+        if (unparsedFromFiles != null && parseFiles(unparsedFromFiles)) {
+            unparsedFromFiles = null;
+            releaseBehind();
+        }
+    }
+
+    private void beginFiles(long now, HistoryFeed.Entries read) {
         if (read.firstIndex() > askedIndex) {
             compactedIndex = read.firstIndex() - 1;
         } else if (read.entries().isEmpty()) {
@@ -235,10 +263,26 @@ public final class Watches {
         } else {
             fromFiles.reset(read.firstIndex() - 1);
         }
+        unparsedFromFiles = read;
+    }
+
+    /** Returns false if the budget ran out first. */
+    private boolean parseFiles(HistoryFeed.Entries read) {
+        parsing.beginTurn();
         // The files may be ahead of what is applied.
-        for (int at = 0; at < read.entries().size() && fromFiles.lastIndex() < recent.lastIndex(); at++) {
-            fromFiles.add(read.entries().get(at), key -> {});
+        long lastIndex = Math.min(read.firstIndex() + read.entries().size() - 1, recent.lastIndex());
+        while (fromFiles.lastIndex() < lastIndex) {
+            Entry entry = read.entries().get((int) (fromFiles.lastIndex() + 1 - read.firstIndex()));
+            if (!fromFiles.prepare(entry, parsing)) {
+                return false;
+            }
+            fromFiles.add(entry, key -> {});
+            parsing.spend(entry.length());
         }
+        return true;
+    }
+
+    private void releaseBehind() {
         for (Poll poll : List.copyOf(behind)) {
             if (poll.searchedIndex < compactedIndex || windowOf(poll) != null) {
                 behind.remove(poll);

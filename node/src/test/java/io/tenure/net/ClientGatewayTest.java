@@ -8,6 +8,7 @@ import io.tenure.handoff.Reply;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.OpenSessionRequest;
@@ -20,6 +21,7 @@ import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.raft.Input;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -56,6 +58,16 @@ class ClientGatewayTest {
                         done(2).setIndex(10).build());
         assertThat(connection.flushes).isEqualTo(1);
         assertThat(node.drainRing()).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstKeysOfALargeRequestAreFormattedForTheDump() {
+        node.lead(4);
+        GetManyRequest.Builder get =
+                GetManyRequest.newBuilder().addAllKeys(Collections.nCopies(200, ByteString.copyFrom(new byte[4096])));
+        node.gateway.onRequest(
+                client, ClientRequest.newBuilder().setGetMany(get).build());
+        assertThat(node.received.size()).isEqualTo(9);
     }
 
     @Test

@@ -7,7 +7,10 @@ import com.google.protobuf.UnknownFieldSet;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.handoff.Answer;
 import io.tenure.handoff.Reply;
+import io.tenure.handoff.Verdict;
+import io.tenure.handoff.Version;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
@@ -17,11 +20,14 @@ import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.TransactionRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -256,6 +262,36 @@ class ClientServerTest {
 
     @Test
     void aClientThatLeavesTooManyAnswersUnreadIsClosed() throws Exception {
+        try (RawConnection client = connect()) {
+            for (int id = 0; id < TICKETS_MAX; id++) {
+                client.send(ClientRequest.newBuilder()
+                        .setId(id)
+                        .setTransaction(
+                                TransactionRequest.newBuilder().setSession(1).setNumber(id + 1))
+                        .build());
+            }
+            Await.until("all places taken", () -> {
+                onLoop(node::drainRing);
+                return node.tickets.size() == TICKETS_MAX;
+            });
+            Version large = new Version(ByteBuffer.allocate(4 * VALUE_BYTES_MAX), 1, 0);
+            Verdict failed = new Verdict(false, false, true, false, 0, large, List.of(), 0);
+            onLoop(() -> {
+                while (!node.tickets.isEmpty()) {
+                    node.replies.offer(new Answer.Judged(node.tickets.remove(), 4, 1, 5, failed));
+                    node.gateway.doWork();
+                }
+                return null;
+            });
+
+            assertThatThrownBy(() -> client.doneIds(TICKETS_MAX)).hasRootCauseInstanceOf(IOException.class);
+        }
+        aGoodClientIsServed();
+    }
+
+    /** A read can be repeated, so refusing it is better than closing the connection. */
+    @Test
+    void readsAreRefusedWhileManyResponsesAreUnread() throws Exception {
         onLoop(() -> {
             node.lease.set(null);
             return null;
@@ -277,7 +313,11 @@ class ClientServerTest {
                 return null;
             });
 
-            assertThatThrownBy(() -> client.doneIds(TICKETS_MAX)).hasRootCauseInstanceOf(IOException.class);
+            List<Outcome> outcomes = new ArrayList<>();
+            for (int id = 0; id < TICKETS_MAX; id++) {
+                outcomes.add(receive(client).getOutcome());
+            }
+            assertThat(outcomes).startsWith(Outcome.DONE).endsWith(Outcome.BUSY);
         }
         aGoodClientIsServed();
     }

@@ -116,7 +116,7 @@ class NettyStageRunnerTest {
 
     /** As the applier has after a large snapshot; the timer is that of heartbeats. Counted in turns, which a busy machine makes no more. */
     @ParameterizedTest
-    @CsvSource({"false, " + NettyStageRunner.TURNS_IN_A_ROW_MAX, "true, 128"})
+    @CsvSource({"false, " + NettyStageRunner.TURNS_IN_A_ROW_MAX, "true, 22"})
     void aStageWithEndlessWorkKeepsNoTimerWaiting(boolean isRungMeanwhile, int turnsMax) {
         turnsWanted = Integer.MAX_VALUE;
         AtomicInteger turnsBeforeTimer = new AtomicInteger();

@@ -97,8 +97,8 @@ final class ClusterInMemory {
         Running started = new Running(settings);
         running.put(started.id, started);
         started.node.stages().forEach(part -> part.stage().onStart());
-        started.client = new MemoryClient(
-                started.node.identity(), started.node.gateway(), Limits.VALUE_BYTES_MAX_HIGHEST, () -> now);
+        started.client =
+                new MemoryClient(started.node.identity(), started.node.gateway(), Limits.VALUE_BYTES_MAX_HIGHEST);
         started.client.send(Hello.newBuilder()
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setRole(ConnectionRole.CLIENT)

@@ -245,14 +245,16 @@ final class OperationsTest {
     }
 
     @Test
-    void largeValuesAreNotCopiedToBeDeleted() throws IOException {
+    void largeValuesAreNotCopiedUnlessTheyAreAskedFor() throws IOException {
         start("");
         client.set("a", "x".repeat(1 << 20));
         client.set("b", "x".repeat(1 << 20));
         List<Condition> present = IntStream.range(0, 100)
                 .mapToObj(i -> Condition.present(i % 2 == 0 ? "a" : "b"))
                 .toList();
-        refused(() -> client.execute(Transaction.when(present).then(Step.add("n", 1))), "touches more than");
+        assertThat(client.execute(Transaction.when(present).then(Step.add("n", 1)))
+                        .changed())
+                .isTrue();
         assertThat(client.execute(Transaction.when(present).then(Step.delete("a"), Step.delete("b")))
                         .changed())
                 .isTrue();

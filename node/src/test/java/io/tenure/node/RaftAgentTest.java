@@ -61,7 +61,7 @@ final class RaftAgentTest {
     private final Inbox<Persist> journal = new Inbox<>(16, () -> {});
     private final PeerRepairs repairs = new PeerRepairs(() -> {}, () -> {});
     private final AtomicLong persistedSeq = new AtomicLong();
-    private final ClientRing clients = new ClientRing(1 << 16, 1 << 10);
+    private final ClientRing clients = new ClientRing(1 << 16, 1 << 20);
     private final Inbox<ApplyBatch> applier = new Inbox<>(16, () -> {});
     private final Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, () -> {});
     private final List<PeerMessage> sent = new ArrayList<>();
@@ -183,6 +183,41 @@ final class RaftAgentTest {
         turn.run();
 
         assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
+    }
+
+    @Test
+    void aLargeValueIsEncodedOverSeveralTurnsAndLaterWritesWaitForIt() {
+        lead();
+        offerSet(77, new byte[1 << 20]);
+        offerSet(78, new byte[] {'v'});
+        agent.doWork();
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+
+        for (int turns = 0; agent.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(100);
+        }
+        assertThat(agent.raft().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (6 << 20));
+        assertThat(agent.raft().log().entry(3).number()).isEqualTo(78);
+    }
+
+    @Test
+    void aHalfEncodedWriteIsRefusedIfTheTermEnds() {
+        lead();
+        offerSet(77, new byte[1 << 20]);
+        agent.doWork();
+        peers.offer(1, new Message.AppendEntry(1, new EntryId(1, 0), List.of(), 1, 0, 0, 1));
+        agent.doWork();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    private void offerSet(long ticket, byte[] value) {
+        Write write = new Write();
+        write.begin(Operation.SET, 1, 1, ticket);
+        write.key().wrap(new byte[] {'k'});
+        write.value().wrap(value);
+        assertThat(clients.offerWrite(ticket, write)).isTrue();
     }
 
     private Reply onlyReply() {

@@ -2,8 +2,10 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.entry.TaggedLines;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLease;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** What readers may use a lease for (docs/lease.md, 5.2 and 8.1): limbo, floor, {@code strictLease}, and life without a lease. */
@@ -35,6 +37,22 @@ final class LimboTest {
                         .limbo()
                         .contains(Lines.hash("other")))
                 .isTrue();
+    }
+
+    /** Parsing them would delay the first heartbeat. */
+    @Test
+    void longTransactionsMeanAllKeys() {
+        assertThat(isOtherKeyInLimboAfter("v")).isFalse();
+        assertThat(isOtherKeyInLimboAfter("v".repeat(300 << 10))).isTrue();
+    }
+
+    private static boolean isOtherKeyInLimboAfter(String value) {
+        byte[] line = ("TXN DEL a SET b " + value + " 1\n").getBytes(StandardCharsets.UTF_8);
+        TestNode node = TestNode.of(0, Tuning.of(3));
+        node.with(new HardState(1, -1, 0), 0, TaggedLines.one(1, Entry.MANY_KEYS, 1, 1, line, 0, line.length));
+        TestNode leader = Peers.elect(node, 1, LEASE_OF_2);
+        Peers.ackLast(leader, 1);
+        return leader.usableLease().limbo().contains(Lines.hash("other"));
     }
 
     /** One round of heartbeats gives a new leader its own lease, by which it reads what is not in limbo, long before it may commit. */

@@ -38,6 +38,9 @@ public final class TransactionStress {
                     .getBytes(StandardCharsets.US_ASCII);
             parser.parse(line, 0, line.length);
             store.apply(index, parser.keyHash(), parser);
+            while (store.isInTransaction()) {
+                store.applyNextChange(parser);
+            }
             isWritten = index >= TRANSACTIONS;
         }
         return reader.join();

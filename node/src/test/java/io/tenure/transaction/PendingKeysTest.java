@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.entry.KeyHash;
 import io.tenure.entry.KeyValue;
+import io.tenure.entry.Operation;
 import io.tenure.entry.TaggedLines;
 import io.tenure.transaction.PendingKeys.Pending;
 import org.junit.jupiter.api.Test;
@@ -50,30 +51,31 @@ final class PendingKeysTest {
     }
 
     @Test
-    void aKeyThatIsRenewedOftenHasOneCopy() {
-        byte[] copy = KeyValue.of("a", "v".repeat(1000));
-        for (int index = 1; index <= 3; index++) {
-            pending.addCopy(index, copy.clone());
-        }
-        assertThat(pending.copiedBytes()).isEqualTo(copy.length);
+    void aRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
+        line(1, "a", "SET a 1 0");
+        line(2, "a", "SET other 2 0");
+        renew(3, "a", 70);
+        renew(4, "a", 80);
 
-        pending.forgetUpTo(2);
-        assertThat(pending.copiedBytes()).isEqualTo(copy.length);
-        assertThat(newest("a").keyValue()).isEqualTo(copy);
-
-        pending.forgetUpTo(3);
-        assertThat(pending.copiedBytes()).isZero();
+        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("1");
+        assertThat(KeyValue.revision(newest("a").keyValue())).isEqualTo(1);
+        assertThat(newest("a").deadlineMillis()).isEqualTo(80);
+        assertThat(newest("a").index()).isEqualTo(4);
     }
 
     @Test
-    void aCopyGoesWithTheNextChangeOfItsKeyAndOfNoOther() {
-        pending.addCopy(1, KeyValue.of("a", "1"));
-        line(2, "a", "SET a 2 0");
-        assertThat(pending.copiedBytes()).isZero();
+    void aRenewalLeavesAnAppliedValueToTheStore() {
+        line(1, "a", "SET a 1 0");
+        renew(2, "a", 70);
+        pending.forgetUpTo(1);
 
-        pending.addCopy(3, KeyValue.of("a", "2"));
-        line(4, "a", "SET other 4 0");
-        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("2");
+        assertThat(newest("a").renewsStoredKey()).isTrue();
+        assertThat(newest("a").deadlineMillis()).isEqualTo(70);
+        assertThat(pending.unparsedBytes()).isZero();
+    }
+
+    private void renew(long index, String key, long deadlineMillis) {
+        pending.addChange(index, Operation.EXPIRE, KeyValue.stamp(KeyValue.of(key, ""), index, deadlineMillis));
     }
 
     private void line(long index, String hashedKey, String text) {

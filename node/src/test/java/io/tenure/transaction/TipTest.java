@@ -3,14 +3,22 @@ package io.tenure.transaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineParser;
 import io.tenure.handoff.Inbox;
+import io.tenure.handoff.TurnBudget;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.RaftLog;
 import io.tenure.store.Applier;
 import io.tenure.store.StateMachine;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TipTest {
     private static final byte[] KEY = {'k'};
@@ -19,7 +27,12 @@ final class TipTest {
     private final StateMachine store = new StateMachine();
     private final Applier applier =
             new Applier(store, () -> 0, unused(), unused(), unused(), (firstIndex, entries, leader) -> {});
-    private final Tip tip = new Tip(log, store);
+    private long nowNanos;
+
+    /** Each look at the clock takes a millisecond. */
+    private final TurnBudget budget = new TurnBudget(() -> nowNanos += 1_000_000);
+
+    private final Tip tip = new Tip(log, store, budget);
 
     /** As a new leader may find its log, whose applier lags. */
     @Test
@@ -31,10 +44,10 @@ final class TipTest {
 
         assertThat(tip.catchUp()).isTrue();
         assertThat(tip.hasRevisionWithoutDeadline(KEY, 0)).as("absent").isFalse();
-        byte[] found = tip.find(KEY, true).keyValue();
-        assertThat(KeyValue.value(found)).isEqualTo("old");
-        assertThat(KeyValue.revision(found)).isEqualTo(2);
-        assertThat(KeyValue.deadlineMillis(found)).isEqualTo(900);
+        KeyState found = tip.find(KEY).state();
+        assertThat(UTF_8.decode(tip.value(KEY)).toString()).isEqualTo("old");
+        assertThat(found.revision).isEqualTo(2);
+        assertThat(found.deadlineMillis).isEqualTo(900);
         assertThat(hasCaughtUpEarly).isFalse();
     }
 
@@ -49,6 +62,59 @@ final class TipTest {
         append("EXPIRE k 900 0");
         assertThat(tip.catchUp()).isTrue();
         assertThat(tip.hasRevisionWithoutDeadline(KEY, 2)).isFalse();
+    }
+
+    @Test
+    void theLengthOfAValueDoesNotIncludeItsExpiryTime() {
+        append("FORMAT 2 0", "SET k abc UNTIL 900 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(tip.catchUp()).isTrue();
+        assertThat(tip.valueLength(KEY)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k %s 0", "TXN DEL other SET k %s 0"})
+    void aLongLineIsParsedOverSeveralTurns(String line) {
+        append("FORMAT 2 0");
+        applier.apply(1, List.of(log.entry(1)));
+        append(line.formatted("\\xff".repeat(1 << 18)), "EXPIRE k 900 0");
+        int turns = 0;
+        do {
+            budget.beginTurn();
+            turns++;
+        } while (!tip.prepare(List.of(ByteString.copyFrom(KEY))) && turns < 1000);
+
+        assertThat(turns).isBetween(10, 20);
+        assertThat(tip.catchUp()).isTrue();
+        assertThat(tip.valueLength(KEY)).isEqualTo(1 << 18);
+        assertThat(tip.find(KEY).state().revision).isEqualTo(2);
+        assertThat(tip.find(KEY).state().deadlineMillis).isEqualTo(900);
+    }
+
+    @Test
+    void aLongTransactionIsEvaluatedOverSeveralTurns() throws TooLargeException {
+        append("FORMAT 2 0", "SET k start 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(tip.catchUp()).isTrue();
+        KeyStep.Builder append = KeyStep.newBuilder()
+                .setKind(StepKind.APPEND)
+                .setKey(ByteString.copyFrom(KEY))
+                .setValue(ByteString.copyFromUtf8("x"));
+        Trial trial = new Trial(
+                TransactionRequest.newBuilder()
+                        .addAllSteps(Collections.nCopies(1000, append.build()))
+                        .build(),
+                tip,
+                2000,
+                0);
+        int turns = 0;
+        do {
+            budget.beginTurn();
+        } while (!trial.proceed(budget) && ++turns < 1000);
+
+        assertThat(turns).isBetween(3, 10);
+        assertThat(trial.verdict().steps().get(999).number()).isEqualTo(1005);
+        assertThat(KeyValue.value(trial.changes().get(0).keyValue())).isEqualTo("start" + "x".repeat(1000));
     }
 
     private void append(String... lines) {

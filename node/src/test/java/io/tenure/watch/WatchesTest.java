@@ -72,6 +72,29 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
+    void aLongLineIsParsedOverSeveralTurns() {
+        poll(0);
+        feed.onApplied(1, entries("SET a " + "\\xff".repeat(400_000)));
+        assertThat(watches.turn()).isTrue();
+        assertThat(told).isEmpty();
+        pass(0);
+        assertThat(told).containsExactly("1 up to 1");
+    }
+
+    @Test
+    void aLongLineFromTheFilesIsParsedOverSeveralTurns() {
+        poll(0);
+        feed.onApplied(2, List.of());
+        pass(0);
+        assertThat(feed.takeQuestion()).isEqualTo(1);
+        feed.answer(new HistoryFeed.Entries(1, entries("SET a " + "\\xff".repeat(400_000))));
+        assertThat(watches.turn()).isTrue();
+        assertThat(told).isEmpty();
+        pass(0);
+        assertThat(told).containsExactly("1 up to 1");
+    }
+
+    @Test
     void progressIsToldOnlyByANodeThatKeepsUp() {
         poll(0);
         poll(9);

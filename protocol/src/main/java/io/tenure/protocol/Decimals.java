@@ -4,6 +4,9 @@ import java.util.regex.Pattern;
 
 /** What counts as a decimal number in a step {@code ADD_DECIMAL}: bounded, so that no sum takes long. */
 public final class Decimals {
+    /** No longer text is one: a sign, two times 128 digits, a point and an exponent. */
+    public static final int CHARS_MAX = 262;
+
     private static final Pattern ONE =
             Pattern.compile("[+-]?(\\d{1,128}(\\.\\d{0,128})?|\\.\\d{1,128})([eE][+-]?\\d{1,2})?");
 
@@ -11,6 +14,6 @@ public final class Decimals {
 
     /** Whether it is one, as {@code -1.5} and {@code 2e10} are. */
     public static boolean isOne(String text) {
-        return ONE.matcher(text).matches();
+        return text.length() <= CHARS_MAX && ONE.matcher(text).matches();
     }
 }

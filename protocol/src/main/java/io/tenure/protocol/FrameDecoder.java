@@ -56,9 +56,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         gets = new GetsAhead(listener);
     }
 
-    /** Bytes that have come and make no whole frame yet, or are held back. */
-    public int waitingBytes() {
-        return actualReadableBytes();
+    /** The size of the buffer for bytes that make no whole frame yet, or are held back. */
+    public int bufferBytes() {
+        return internalBuffer().capacity();
     }
 
     /** Nothing more comes out until {@link #resume}, of what was read already either. */

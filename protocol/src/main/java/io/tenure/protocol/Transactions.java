@@ -61,7 +61,9 @@ public final class Transactions {
                 && kind != StepKind.EXPIRE) {
             return kind + " takes no deadline; SET and EXPIRE do";
         }
-        if (kind == StepKind.ADD_DECIMAL && !Decimals.isOne(step.getValue().toStringUtf8())) {
+        if (kind == StepKind.ADD_DECIMAL
+                && (step.getValue().size() > Decimals.CHARS_MAX
+                        || !Decimals.isOne(step.getValue().toStringUtf8()))) {
             return "what is to be added is no decimal number, as -1.5 and 2e10 are";
         }
         // What was written when longer keys were allowed can be read and deleted.

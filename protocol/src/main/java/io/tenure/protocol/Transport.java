@@ -1,7 +1,9 @@
 package io.tenure.protocol;
 
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -34,16 +36,22 @@ public record Transport(
             new Transport("nio", NioIoHandler::newFactory, NioSocketChannel.class, NioServerSocketChannel.class);
 
     /**
-     * For so long a loop runs tasks before it looks at its sockets and timers again, or for 64 of them. Netty's own default is a second: a task that
+     * For so long a loop runs tasks before it looks at its sockets and timers again. Netty's own default is a second: a task that
      * always leaves another one behind would silence a leader for longer than its lease.
      */
     private static final long TASKS_MILLIS_MAX = 1;
+
+    /** Timers run between polls. The kernel reports ready sockets in turn, so none is left out. */
+    private static final int SOCKETS_A_POLL_MAX = 128;
 
     /** The best that works here. */
     public static Transport best() {
         return Epoll.isAvailable()
                 ? new Transport(
-                        "epoll", EpollIoHandler::newFactory, EpollSocketChannel.class, EpollServerSocketChannel.class)
+                        "epoll",
+                        () -> EpollIoHandler.newFactory(SOCKETS_A_POLL_MAX, DefaultSelectStrategyFactory.INSTANCE),
+                        EpollSocketChannel.class,
+                        EpollServerSocketChannel.class)
                 : NIO;
     }
 
@@ -52,14 +60,38 @@ public record Transport(
         return new MultiThreadIoEventLoopGroup(loops, threads, ioHandlers.get()) {
             @Override
             protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... unused) {
-                return new SingleThreadIoEventLoop(
-                        this,
-                        executor,
-                        handlers,
-                        Integer.MAX_VALUE,
-                        RejectedExecutionHandlers.reject(),
-                        TASKS_MILLIS_MAX);
+                return new PromptLoop(this, executor, handlers);
             }
         };
+    }
+
+    /** Polls its sockets as soon as its time for tasks is up. Netty checks that time only after every 64th task. */
+    private static final class PromptLoop extends SingleThreadIoEventLoop {
+        private boolean isTimed;
+        private boolean isFirstTask;
+        private long tasksEndNanos;
+
+        PromptLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
+            super(parent, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        }
+
+        @Override
+        protected boolean runAllTasks(long timeoutNanos) {
+            isTimed = true;
+            isFirstTask = true;
+            tasksEndNanos = System.nanoTime() + timeoutNanos;
+            try {
+                return super.runAllTasks(timeoutNanos);
+            } finally {
+                isTimed = false;
+            }
+        }
+
+        @Override
+        protected Runnable pollTask() {
+            boolean isOver = isTimed && !isFirstTask && System.nanoTime() - tasksEndNanos >= 0;
+            isFirstTask = false;
+            return isOver ? null : super.pollTask();
+        }
     }
 }

@@ -123,7 +123,7 @@ public final class DumpWriter implements NodeListener, Stage {
             }
             default -> {
                 if (enabled && !offer(statements.of(event))) {
-                    leaveOut();
+                    leaveOut(1);
                 }
             }
         }
@@ -229,7 +229,7 @@ public final class DumpWriter implements NodeListener, Stage {
         if (hasRoom() && budget.take(1, clock.nanoTime()) == 1) {
             return true;
         }
-        leaveOut();
+        leaveOut(1);
         return false;
     }
 
@@ -239,12 +239,13 @@ public final class DumpWriter implements NodeListener, Stage {
 
     private void tell(String statement) {
         if (!offer(statement)) {
-            leaveOut();
+            leaveOut(1);
         }
     }
 
-    private void leaveOut() {
-        if (budget.leaveOut(1)) {
+    @Override
+    public void leaveOut(int count) {
+        if (enabled && budget.leaveOut(count)) {
             wake();
         }
     }
