@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             DeadFollowerCommand.class,
             ScenariosCommand.class,
             IdleCommand.class,
+            StallsCommand.class,
             FuzzPortsCommand.class,
             EchoCommand.class,
             DriveCommand.class,
