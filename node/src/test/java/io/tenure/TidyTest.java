@@ -85,7 +85,7 @@ final class TidyTest {
             }
         }
         List<String> complaints = new ArrayList<>();
-        for (String page : List.of("ARCHITECTURE.md", "docs/lease.md", "docs/storage.md")) {
+        for (String page : List.of("ARCHITECTURE.md", "docs/internals/lease.md", "docs/internals/storage.md")) {
             Matcher named = CODE_IN_A_PAGE.matcher(Files.readString(root().resolve(page)));
             while (named.find()) {
                 String text = textByType.getOrDefault(named.group(1), "");

@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * Versions of log and snapshots. A cluster writes the first until its log has the <em>switch</em>, the line {@code FORMAT 2}; until then
- * any node can go back to a program that knows no other (docs/storage.md).
+ * any node can go back to a program that knows no other (docs/internals/storage.md).
  */
 public final class Format {
     /** {@code SET} and {@code NO-OP}, of UTF-8 alone. */

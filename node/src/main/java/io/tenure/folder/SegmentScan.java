@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads one pair of files and judges every line by the rules of recovery (docs/storage.md). Changes
+ * Reads one pair of files and judges every line by the rules of recovery (docs/internals/storage.md). Changes
  * nothing.
  *
  * <p>A record proves something only if its checksum is right for the checksum stored before it and for the line it points

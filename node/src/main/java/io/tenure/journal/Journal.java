@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A node's durable state: {@code logs.txt}, the write-ahead log that people read; {@code logs.idx}, what text can't carry;
- * {@code metadata.txt} (docs/storage.md). Confined to one thread at a time.
+ * {@code metadata.txt} (docs/internals/storage.md). Confined to one thread at a time.
  *
  * <p>Every error of the disk is final: it is thrown as {@link JournalFailure}, and so is every later call.
  */

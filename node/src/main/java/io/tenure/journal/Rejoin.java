@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Has a stopped node begin anew: as a member that holds nothing and knows that it has forgotten its votes, promises and
- * acknowledgements (docs/lease.md, 7.2). The new folder is made beside the old one, which is then kept under another name; a crash
+ * acknowledgements (docs/internals/lease.md, 7.2). The new folder is made beside the old one, which is then kept under another name; a crash
  * at any point leaves the old folder, the new one, or none, and beginning again is right in all three cases.
  *
  * <p>A folder that can't have another name, as a disk is mounted there or the data directory is somebody else's, or that should not,

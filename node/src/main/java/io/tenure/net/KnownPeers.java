@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * The data folder and the life that each peer has shown last. A member that comes back with another folder, or an older copy of
- * its own, has forgotten votes and promises that it gave, and must not speak as if it had not (docs/lease.md, 7.2): it is let
+ * its own, has forgotten votes and promises that it gave, and must not speak as if it had not (docs/internals/lease.md, 7.2): it is let
  * in only if it knows that it has forgotten. Confined to the network thread.
  */
 public final class KnownPeers {

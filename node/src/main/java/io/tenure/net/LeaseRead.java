@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A read that rests on the leader's lease alone: no disk, no peer, no hop (docs/lease.md, 8.1). Each step looks at shared
+ * A read that rests on the leader's lease alone: no disk, no peer, no hop (docs/internals/lease.md, 8.1). Each step looks at shared
  * state once, so that a test can have the world change between any two:
  *
  * <ol>

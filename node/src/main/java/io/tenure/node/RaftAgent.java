@@ -347,7 +347,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Readers see a lease end before anybody learns of what ended it (docs/lease.md, 8.1). */
+    /** Readers see a lease end before anybody learns of what ended it (docs/internals/lease.md, 8.1). */
     private void publishLease() {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {

@@ -1,7 +1,7 @@
 package io.tenure.raft;
 
 /**
- * The timing that a node goes by (docs/lease.md, 11): the one it was told, or with adaptive timing one that fits the round
+ * The timing that a node goes by (docs/internals/lease.md, 11): the one it was told, or with adaptive timing one that fits the round
  * trips.
  *
  * <p>Only a leader measures, and it changes its mind slowly: at once and by half when the round trip is longer than planned

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Asks for votes: first in a pre-vote, which changes nobody's term or vote (thesis, 9.6), then in earnest in a new term. While
- * votes come in it collects what old leases the voters know of (docs/lease.md, 4); elections never wait for a lease.
+ * votes come in it collects what old leases the voters know of (docs/internals/lease.md, 4); elections never wait for a lease.
  */
 final class Candidate implements RoleState {
     private final NodeState node;

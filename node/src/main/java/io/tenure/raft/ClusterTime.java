@@ -3,7 +3,7 @@ package io.tenure.raft;
 import io.tenure.raft.lease.Lease;
 
 /**
- * The time that deadlines of keys are told in (docs/lease.md, 14): milliseconds that leaders have counted under their leases. One rule
+ * The time that deadlines of keys are told in (docs/internals/lease.md, 14): milliseconds that leaders have counted under their leases. One rule
  * holds at every step: for each deadline in this node's log, its time has gained no more since that was set than has really passed.
  * Less is always safe; more is taken only from a leader whose log holds all of this one.
  */

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /**
  * Has followers learn of a commit soon, whether or not there are entries to carry the news: what they don't know to be committed
- * is in limbo if their leader goes (docs/lease.md, 5.2). Under load entries always come first.
+ * is in limbo if their leader goes (docs/internals/lease.md, 5.2). Under load entries always come first.
  */
 final class CommitNotice {
     /** How long a commit waits for entries before a message of its own tells of it. */

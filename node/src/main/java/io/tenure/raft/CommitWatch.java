@@ -2,7 +2,7 @@ package io.tenure.raft;
 
 /**
  * Sees that a leader commits nothing though it is heard: what it sends with entries never arrives, as on a link that drops large frames,
- * while heartbeats keep its lease (docs/lease.md, 9). Another node may do better. What counts is news, not the age of the oldest write,
+ * while heartbeats keep its lease (docs/internals/lease.md, 9). Another node may do better. What counts is news, not the age of the oldest write,
  * which is large at a busy leader, too.
  */
 final class CommitWatch {

@@ -77,7 +77,7 @@ final class Follower implements RoleState {
         return verifiedIndex;
     }
 
-    /** AppendEntry of the leader of this term (paper, figure 2; docs/lease.md, 2); whether it fitted this log. */
+    /** AppendEntry of the leader of this term (paper, figure 2; docs/internals/lease.md, 2); whether it fitted this log. */
     boolean onAppendEntry(int from, Message.AppendEntry message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());

@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Reads that a node answers without leading (docs/lease.md, 8.3 and 8.5). For a linearizable one it asks the leader for its
+ * Reads that a node answers without leading (docs/internals/lease.md, 8.3 and 8.5). For a linearizable one it asks the leader for its
  * commit index, and waits until it has committed that much itself; for one of a session it waits until it has committed what the
  * session has seen. What comes in one turn is asked together. Every question has a number of its own, which no life of this node
  * has used before, and is dropped with the term: the answer to an earlier question says nothing about what was committed since.

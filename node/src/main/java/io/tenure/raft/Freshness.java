@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How new the data of a node are (docs/lease.md, 8.4), as published to the read path: whoever has applied all entries up to
+ * How new the data of a node are (docs/internals/lease.md, 8.4), as published to the read path: whoever has applied all entries up to
  * such an index has everything that any client was told before such a moment. Once true it stays true, whoever leads.
  * Immutable.
  */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leadership on its way from this node to another one, at a request or because this node stops (thesis, 3.10; docs/lease.md, 6.2). The
+ * Leadership on its way from this node to another one, at a request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The
  * leader takes no more writes, brings its successor up to date, gives up the lease, and only then has the successor stand. Clients wait
  * meanwhile, for two election timeouts at most: either this node leads on, or the next leader is known, and they are sent there.
  */

@@ -1,7 +1,7 @@
 package io.tenure.raft;
 
 /**
- * What must be durable besides the log (paper, figure 2; docs/lease.md, 7.1).
+ * What must be durable besides the log (paper, figure 2; docs/internals/lease.md, 7.1).
  *
  * @param term latest term seen; -1 before the first election
  * @param votedFor candidate voted for in {@code term}, {@link #NO_VOTE} or {@link #FORGOTTEN_VOTE}

@@ -28,13 +28,13 @@ public sealed interface Input {
     record Read(long ticket, long keyHash) implements Input {}
 
     /**
-     * An answer that rests on the leader's log up to {@code index}, and has no entry of its own (docs/lease.md, 8.6). Answered by
+     * An answer that rests on the leader's log up to {@code index}, and has no entry of its own (docs/internals/lease.md, 8.6). Answered by
      * {@link Output.Ready} once that is committed, and nobody else can have committed more before this was asked.
      */
     record Confirm(long ticket, long index) implements Input {}
 
     /**
-     * A read that any node may answer (docs/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after
+     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after
      * an election timeout at the latest.
      *
      * @param index what must be committed before, or {@link #NEWEST}

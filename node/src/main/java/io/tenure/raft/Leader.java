@@ -8,7 +8,7 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 
 /**
- * Leads a term: replicates, commits, and earns its lease with every round of messages (paper, 5.3; docs/lease.md, 3 to 5).
+ * Leads a term: replicates, commits, and earns its lease with every round of messages (paper, 5.3; docs/internals/lease.md, 3 to 5).
  * Writes are replicated at once; only advancing the commit index waits for old leases. A leader never truncates its log.
  */
 final class Leader implements RoleState {
@@ -157,7 +157,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Whether all that any client was told before this step is at or below the commit index (docs/lease.md, 8.4). */
+    /** Whether all that any client was told before this step is at or below the commit index (docs/internals/lease.md, 8.4). */
     private boolean vouches() {
         return ownCommitted && currentLease() != null;
     }
@@ -312,7 +312,7 @@ final class Leader implements RoleState {
         replication.onFetched(progressOf(peer), firstIndex, entries);
     }
 
-    /** Whether leadership must end now, and why; null if it goes on (docs/lease.md, 9). */
+    /** Whether leadership must end now, and why; null if it goes on (docs/internals/lease.md, 9). */
     Event.Kind endsBecause() {
         if (node.now - leaseBaseNanos() > leaseLengthNanos()) {
             return Event.Kind.LEASE_RENEWAL_FAILED;
@@ -406,7 +406,7 @@ final class Leader implements RoleState {
 
     /**
      * The commit rule: a majority holds it durably and it is of this term (paper, 5.4.2). Called only while no older lease
-     * can be valid (docs/lease.md, 5.1).
+     * can be valid (docs/internals/lease.md, 5.1).
      */
     private void advanceCommit(long reached) {
         if (reached <= node.commitIndex() || node.log.term(reached) != node.term()) {

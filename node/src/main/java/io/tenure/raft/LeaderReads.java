@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
  * among them; a round's number is never used again, as a late answer to it would confirm what it knows nothing of.
  *
  * <p>That entry may have to wait for an old lease. A new leader is leased long before, but not as soon as its first clients ask: their
- * reads go once a lease covers them (docs/lease.md, 5.2).
+ * reads go once a lease covers them (docs/internals/lease.md, 5.2).
  */
 final class LeaderReads {
     /** Rounds under way at once; reads that come meanwhile share the next one. Bounds how fast numbers are used up. */

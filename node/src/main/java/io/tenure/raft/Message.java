@@ -4,7 +4,7 @@ import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
 import java.util.List;
 
-/** What cores tell each other. Durations and opaque sequence numbers only, never a time of day (docs/lease.md, 1.2). */
+/** What cores tell each other. Durations and opaque sequence numbers only, never a time of day (docs/internals/lease.md, 1.2). */
 public sealed interface Message extends PeerMessage {
     /** The sender's current term; in a pre-vote request the term that the sender would stand for. */
     long term();
@@ -12,7 +12,7 @@ public sealed interface Message extends PeerMessage {
     /**
      * Asks for a vote (paper, 5.2), or with {@code preVote} whether one would be given (thesis, 9.6).
      *
-     * <p>A vote is given however short a time ago a leader was heard of: only pre-votes are sticky (docs/lease.md, 10).
+     * <p>A vote is given however short a time ago a leader was heard of: only pre-votes are sticky (docs/internals/lease.md, 10).
      * So a successor that was asked to stand needs no more than to leave the pre-vote out.
      *
      * @param last the candidate's last entry
@@ -29,7 +29,7 @@ public sealed interface Message extends PeerMessage {
      * Answers {@link RequestVote}.
      *
      * @param requestTerm term of the request that this answers; replies to older requests are recognised by it
-     * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/lease.md, 2)
+     * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/internals/lease.md, 2)
      * @param time cluster time as the voter knows it
      */
     record RequestVoteReply(
@@ -91,7 +91,7 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * A leader with a lease, that has committed in its term, has seen that number of the follower (docs/lease.md, 8.4).
+     * A leader with a lease, that has committed in its term, has seen that number of the follower (docs/internals/lease.md, 8.4).
      *
      * @param stamp the follower's number
      * @param commitIndex the leader's commit index since; it may be beyond {@code leaderCommit}
@@ -174,7 +174,7 @@ public sealed interface Message extends PeerMessage {
 
     /**
      * A follower asks its leader up to where the log is committed, as clients read at the follower
-     * (docs/lease.md, 8.3).
+     * (docs/internals/lease.md, 8.3).
      *
      * @param number never used before by this follower, in no life of it
      */
@@ -233,7 +233,7 @@ public sealed interface Message extends PeerMessage {
     record TimeoutNow(long term, Release release) implements Message {}
 
     /**
-     * The sender's leases are over, as it leads no more or was started anew (docs/lease.md, 6.1). Ends no term: a node that is back
+     * The sender's leases are over, as it leads no more or was started anew (docs/internals/lease.md, 6.1). Ends no term: a node that is back
      * tells of its own, which may be one that nobody else is in.
      */
     record LeaseRelease(long term, Release release) implements Message {}

@@ -219,7 +219,7 @@ final class NodeState {
         changeHardState(new HardState(term(), candidate, hardState.leasePromisedMillisMax()));
     }
 
-    /** Remembers durably that leases up to {@code leaseMillis} were promised, before the promise leaves (docs/lease.md, 7.1). */
+    /** Remembers durably that leases up to {@code leaseMillis} were promised, before the promise leaves (docs/internals/lease.md, 7.1). */
     void ensureLeasePromised(long leaseMillis) {
         long noted = hardState.leasePromisedMillisMax();
         long longest = promised.onPromise(now, leaseMillis, noted, !hardState.rejoining());

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Everything the core asks the world to do after one turn. It is the caller's, who may change it. The lease is published before any
- * message or reply of the same turn leaves (docs/lease.md, 6.1).
+ * message or reply of the same turn leaves (docs/internals/lease.md, 6.1).
  */
 public final class Output {
     /** A message to a peer. */

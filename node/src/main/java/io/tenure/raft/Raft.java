@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Raft with leader leases as a pure state machine (paper, figure 2; docs/lease.md). Time comes in with each input and
+ * Raft with leader leases as a pure state machine (paper, figure 2; docs/internals/lease.md). Time comes in with each input and
  * jitter from a generator given at construction; nothing here reads a clock, logs, blocks or starts anything. One thread
  * at a time.
  *
@@ -454,7 +454,7 @@ public final class Raft {
 
     /**
      * A peer leads no longer, or so it seems. If it led, nobody is kept from standing, this node not either, and it stands soon
-     * (docs/lease.md, 10). Leases are waited for all the same.
+     * (docs/internals/lease.md, 10). Leases are waited for all the same.
      */
     private void onPeerGone(int peer) {
         if (peer != node.leader || role instanceof Leader) {
@@ -494,7 +494,7 @@ public final class Raft {
         handover.onStepDown();
     }
 
-    /** Leads no more in this term, whose lease is over: readers learn of it before any peer does (docs/lease.md, 6.1). */
+    /** Leads no more in this term, whose lease is over: readers learn of it before any peer does (docs/internals/lease.md, 6.1). */
     private void resign(Leader leader) {
         Release release = leader.release();
         stepDown(leader);
@@ -563,7 +563,7 @@ public final class Raft {
     /**
      * This leadership has to end. Those that hear of it need not wait for an election timeout, nor for the lease. Who led in vain keeps
      * quiet: the next one may not do better, and should not be hurried. With {@code strictLease} old leases run out by the clock
-     * (docs/lease.md, 9).
+     * (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {

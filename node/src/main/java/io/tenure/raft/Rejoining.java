@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * A node that has lost its files, or whose operator has it begin anew: it may have voted, promised leases and acknowledged
- * entries, and has forgotten all of it (docs/lease.md, 7.2). While this lasts the node gives no vote and no pre-vote and does
+ * entries, and has forgotten all of it (docs/internals/lease.md, 7.2). While this lasts the node gives no vote and no pre-vote and does
  * not stand; and until every other voter has told it its term, it does not answer leaders either. From then on it follows like
  * any other: what it acknowledges and promises counts. It ends when it has caught up with a leader. Why that is sound, as long
  * as those who have forgotten are fewer than half:

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * How a follower learns how new its data are, without a time on the wire (docs/lease.md, 8.4). It puts a number on what it
+ * How a follower learns how new its data are, without a time on the wire (docs/internals/lease.md, 8.4). It puts a number on what it
  * sends to its leader, and remembers when. A leader that holds its lease and has committed in its term echoes the newest number
  * that it has, with its commit index: all that any client was told before the sending is at or below that index. The age of the
  * data counts from that sending, never from the receipt of the echo, which may have been on its way for any time.

@@ -1,7 +1,7 @@
 package io.tenure.raft;
 
 /**
- * Cluster time at some moment (docs/lease.md, 14). To count on from it, however much later, brings no deadline early that is in a log
+ * Cluster time at some moment (docs/internals/lease.md, 14). To count on from it, however much later, brings no deadline early that is in a log
  * which ends in {@code term}.
  *
  * @param term whose leader has counted so far at least; -1 if that is not known

@@ -4,7 +4,7 @@ package io.tenure.raft;
  * How often a leader beats, how long a lease it asks for, and how long a follower waits for it.
  *
  * @param heartbeatNanos interval of heartbeats, kept under load as well
- * @param leaseMillis L: the promise asked of voters (docs/lease.md, 2)
+ * @param leaseMillis L: the promise asked of voters (docs/internals/lease.md, 2)
  * @param electionTimeoutMinNanos smallest election timeout; each one is drawn anew from min..max (paper, 5.2)
  */
 public record Timing(
@@ -17,7 +17,7 @@ public record Timing(
     private static final long HEARTBEAT_NANOS_MIN = 25 * NANOS_PER_MILLI;
     private static final long HEARTBEAT_NANOS_MAX = 500 * NANOS_PER_MILLI;
 
-    /** What fits a round trip (docs/lease.md, 11); election timeouts spread by half, and by two round trips at least. */
+    /** What fits a round trip (docs/internals/lease.md, 11); election timeouts spread by half, and by two round trips at least. */
     static Timing fitting(long roundTripNanos) {
         long heartbeat = Math.max(HEARTBEAT_NANOS_MIN, Math.min(HEARTBEAT_NANOS_MAX, roundTripNanos / 2));
         long lease = millisRoundedUp(4 * heartbeat + 2 * roundTripNanos);

@@ -3,7 +3,7 @@ package io.tenure.raft;
 import io.tenure.raft.lease.OldLease;
 import java.util.List;
 
-/** What this node answers those that stand for election (paper, 5.2 and 5.4.1; docs/lease.md, 4 and 10). */
+/** What this node answers those that stand for election (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
 final class Voter {
     private final NodeState node;
     private final Founding founding;
@@ -56,7 +56,7 @@ final class Voter {
     }
 
     /**
-     * Gives this term's vote, or not. Either way the answer says what this voter still owes earlier leaders (docs/lease.md, 4).
+     * Gives this term's vote, or not. Either way the answer says what this voter still owes earlier leaders (docs/internals/lease.md, 4).
      *
      * @return whether it was given
      */

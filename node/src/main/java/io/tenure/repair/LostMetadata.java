@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * What a node goes on with that has lost its metadata, or the end of its log: with the rest of its folder, and as one that knows
- * what it has forgotten (docs/lease.md, 7.2).
+ * what it has forgotten (docs/internals/lease.md, 7.2).
  *
  * @param incarnation drawn anew: for its peers the folder is another one now
  * @param hardState what it knows of votes and promises without metadata

@@ -1,5 +1,5 @@
 /**
- * Exhaustive exploration of the real core at small scope (docs/lease.md, 13): every order in which messages arrive, arrive
+ * Exhaustive exploration of the real core at small scope (docs/internals/lease.md, 13): every order in which messages arrive, arrive
  * again or are lost, timers fire, time passes, disks answer and nodes crash, with the invariants checked in every state.
  *
  * <p>Nodes share nothing, so a state is three nodes, the messages on their way, and as much of the past as the invariants need

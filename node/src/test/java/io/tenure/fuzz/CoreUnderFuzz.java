@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 
 /**
  * The core of node 1 of three, with a log of eight entries, that is told whatever a fuzzer thinks of. Of well-formed
- * messages some can only be lies, of which the core is not to know (ARCHITECTURE.md, assumptions); it may stop at them,
+ * messages some can only be lies, of which the core is not to know (docs/guarantees.md, "Assumptions"); it may stop at them,
  * with a sentence. Whatever else it throws is a bug, and so is a message of its own that its peers would refuse.
  */
 public final class CoreUnderFuzz {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rules of reads by lease (docs/lease.md, 8.1), and what may happen between any two steps of a read. */
+/** The rules of reads by lease (docs/internals/lease.md, 8.1), and what may happen between any two steps of a read. */
 class LeaseReadTest {
     private static final int STEPS = 5;
     private static final long END_NANOS = 1_000;

@@ -9,7 +9,7 @@ import io.tenure.raft.FreshnessOf;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What a node may answer from its own data (docs/lease.md, 8.4 and 8.5). */
+/** What a node may answer from its own data (docs/internals/lease.md, 8.4 and 8.5). */
 class LocalReadTest {
     private static final long MILLI = 1_000_000;
     private static final byte[] KEY = "x".getBytes(StandardCharsets.UTF_8);

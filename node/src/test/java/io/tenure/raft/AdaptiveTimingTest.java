@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Timing that fits itself to the measured round trips (docs/lease.md, 11). */
+/** Timing that fits itself to the measured round trips (docs/internals/lease.md, 11). */
 final class AdaptiveTimingTest {
     private static final long MILLI = 1_000_000;
 

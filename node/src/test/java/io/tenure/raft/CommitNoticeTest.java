@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.raft.lease.Lease;
 import org.junit.jupiter.api.Test;
 
-/** Followers learn soon of what is committed, so that little is in limbo if their leader goes (docs/lease.md, 5.2). */
+/** Followers learn soon of what is committed, so that little is in limbo if their leader goes (docs/internals/lease.md, 5.2). */
 final class CommitNoticeTest {
     private final Cluster cluster = Cluster.of(3);
     private final TestNode leader = cluster.elect(0);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A leader that is heard, but can commit nothing, does not stay (docs/lease.md, 9). */
+/** A leader that is heard, but can commit nothing, does not stay (docs/internals/lease.md, 9). */
 final class CommitWatchTest {
     private static final long PATIENCE_MILLIS = CommitWatch.TIMEOUTS * 700;
 

@@ -8,7 +8,7 @@ import io.tenure.raft.lease.Releases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Transfers, stops and releases, one rule after the other (thesis, 3.10; docs/lease.md, 6). */
+/** Transfers, stops and releases, one rule after the other (thesis, 3.10; docs/internals/lease.md, 6). */
 final class HandoverTest {
     private static final long TICKET = 77;
     private static final long LEASE_MILLIS = 2_000;

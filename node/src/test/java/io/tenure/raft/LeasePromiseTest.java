@@ -6,7 +6,7 @@ import io.tenure.raft.lease.OldLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Lease rules of a voter (docs/lease.md, 2 and 7.1): what it promises, remembers, tells and keeps. */
+/** Lease rules of a voter (docs/internals/lease.md, 2 and 7.1): what it promises, remembers, tells and keeps. */
 final class LeasePromiseTest {
     private static final EntryId LONG_LOG = new EntryId(9, 9);
 

@@ -8,7 +8,7 @@ import io.tenure.raft.lease.OldLease;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What readers may use a lease for (docs/lease.md, 5.2 and 8.1): limbo, floor, {@code strictLease}, and life without a lease. */
+/** What readers may use a lease for (docs/internals/lease.md, 5.2 and 8.1): limbo, floor, {@code strictLease}, and life without a lease. */
 final class LimboTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, 1, 0, 300);
 

@@ -6,7 +6,7 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leadership on the move, and the lease that must neither outlive it nor hold it up (docs/lease.md, 6). */
+/** Leadership on the move, and the lease that must neither outlive it nor hold it up (docs/internals/lease.md, 6). */
 final class TransferScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
     private static final long ELECTION_MIN_MILLIS = 400;

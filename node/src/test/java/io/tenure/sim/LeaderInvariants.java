@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a leader owes while it leads (docs/lease.md, 13). */
+/** What a leader owes while it leads (docs/internals/lease.md, 13). */
 final class LeaderInvariants {
     private static final double NANOS_PER_MILLI = 1e6;
 

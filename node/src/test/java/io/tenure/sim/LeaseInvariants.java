@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the lease argument promises (docs/lease.md, 13). Durations on a node's clock are turned into real time with the
+ * What the lease argument promises (docs/internals/lease.md, 13). Durations on a node's clock are turned into real time with the
  * worst rates that the bound allows, not with the rates that the run has drawn: a margin that is missing shows at once,
  * not only when the clocks happen to use it up.
  */

@@ -4,7 +4,7 @@ import io.tenure.handoff.Clock;
 
 /**
  * A node's monotonic clock: runs at a rate that may differ from real time by at most the bound that the lease algorithm
- * is told (docs/lease.md, 1.1), from an arbitrary offset. The rate may change on the way.
+ * is told (docs/internals/lease.md, 1.1), from an arbitrary offset. The rate may change on the way.
  */
 final class SimClock implements Clock {
     private final Timeline timeline;

@@ -21,6 +21,7 @@ public record Readme(List<String> lines) {
             "docs/deployment.md",
             "docs/failures.md",
             "docs/http.md",
+            "docs/internals/testing.md",
             "docs/monitoring.md",
             "docs/performance.md",
             "docs/production-checklist.md",

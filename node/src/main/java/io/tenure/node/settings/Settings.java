@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param profile where the timing comes from, as far as the file doesn't say otherwise
  * @param adaptiveTiming whether that is only what timing begins with: then it fits the measured round trips
  * @param strictLease neither reads nor writes without a lease
- * @param clockDriftMax how far the rate of a clock may be off, as a fraction (docs/lease.md, 1.1)
+ * @param clockDriftMax how far the rate of a clock may be off, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the latest format of log and snapshots to which the cluster may switch
  * @param placement which member is to lead
  * @param redis the listeners for Redis clients

@@ -62,7 +62,7 @@ public final class SettingsTiming {
         return adaptive;
     }
 
-    /** A leader that can't count on two heartbeats of its lease would flap (docs/lease.md, 11). */
+    /** A leader that can't count on two heartbeats of its lease would flap (docs/internals/lease.md, 11). */
     private void checkLease(int lease, int heartbeat) {
         if (fits(lease, heartbeat)) {
             return;

@@ -1,7 +1,7 @@
 package io.tenure.raft.lease;
 
 /**
- * How far the rate of this node's own clock may be off, and what that makes of the lengths of leases ({@code docs/lease.md}, 1.1). What
+ * How far the rate of this node's own clock may be off, and what that makes of the lengths of leases ({@code docs/internals/lease.md}, 1.1). What
  * travels between nodes is real time, and each node answers for its own clock alone, so that bounds may differ.
  *
  * @param max rho, as a fraction: 0.1 for ten percent

@@ -3,7 +3,7 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * How long this leader may believe that no other one has committed anything (docs/lease.md, 3). The lease counts from the
+ * How long this leader may believe that no other one has committed anything (docs/internals/lease.md, 3). The lease counts from the
  * send time of the majority-th newest message whose promise was granted, never from the arrival of the answer, and the leader
  * finds the send time by the sequence number that the answer echoes: with several messages in flight, "the last one sent"
  * would be later than the promise. It lasts for what that message asked for, not for what messages ask for by now: the length
@@ -105,7 +105,7 @@ public final class LeaderLease {
         return sent;
     }
 
-    /** Epoch of what is claimed now, within the term (docs/lease.md, 6.1). */
+    /** Epoch of what is claimed now, within the term (docs/internals/lease.md, 6.1). */
     public long epoch() {
         return epoch;
     }

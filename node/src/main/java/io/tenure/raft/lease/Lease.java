@@ -3,13 +3,13 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * A leader's right to answer reads alone, as published to the read path (docs/lease.md, 8.1). Immutable.
+ * A leader's right to answer reads alone, as published to the read path (docs/internals/lease.md, 8.1). Immutable.
  *
  * @param term term of the leader
  * @param epoch lease epoch within the term
  * @param endNanos on this node's monotonic clock: no answer may rest on the lease at or after it
  * @param readIndexFloor the applied index must have reached it before a read
- * @param limbo keys that the lease does not cover, as hashes (docs/lease.md, 5.2)
+ * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
  */
 public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
 

@@ -2,7 +2,7 @@ package io.tenure.raft.lease;
 
 /**
  * The length of the longest lease that this node may still owe, which it notes durably before it promises one, as after a restart
- * it knows no more than that (docs/lease.md, 7.1). Once every longer promise is over a shorter length is noted: else one slow election,
+ * it knows no more than that (docs/internals/lease.md, 7.1). Once every longer promise is over a shorter length is noted: else one slow election,
  * or a day with other settings, would make the first write after every later restart wait.
  */
 public final class LongestPromise {

@@ -2,7 +2,7 @@ package io.tenure.raft.lease;
 
 /**
  * What a voter still owes an earlier leader: for {@code remainingMillis} from the arrival of the vote reply, that leader
- * may believe in its lease (docs/lease.md, 2).
+ * may believe in its lease (docs/internals/lease.md, 2).
  *
  * @param holder node id of the earlier leader, or {@link #UNKNOWN} for promises that a restart made the voter forget
  * @param term term of the promise

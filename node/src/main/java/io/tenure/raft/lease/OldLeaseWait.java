@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * What a candidate, and then leader, still has to wait for before it may advance the commit index: the leases that its
- * voters told it of, one per holder (docs/lease.md, 4). A holder that has answered in this term is proven stopped, as it
+ * voters told it of, one per holder (docs/internals/lease.md, 4). A holder that has answered in this term is proven stopped, as it
  * can never again be leader of an older one; its lease needs no wait. Nor does one that its holder has released.
  */
 public final class OldLeaseWait {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The lease promises that this node has made as a voter (docs/lease.md, 2). One per holder, kept through term changes:
+ * The lease promises that this node has made as a voter (docs/internals/lease.md, 2). One per holder, kept through term changes:
  * only time ends it, or the holder's own word. That is what makes a chain of three leaders safe. Promises are not
  * written to disk; after a restart everything that may have been promised is one promise to an unknown holder.
  */

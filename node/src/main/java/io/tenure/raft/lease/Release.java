@@ -2,7 +2,7 @@ package io.tenure.raft.lease;
 
 /**
  * A holder says that its lease is over: it claims nothing any more by what it was promised in this term up to this epoch, or
- * in any earlier term (docs/lease.md, 6.1). Once true, that is true for ever, whoever passes it on and however late it
+ * in any earlier term (docs/internals/lease.md, 6.1). Once true, that is true for ever, whoever passes it on and however late it
  * comes.
  *
  * @param holder node id of who held the lease
