@@ -17,69 +17,85 @@ public final class UnescapedLength {
     /** A word is examined together with the four bytes after it. */
     private static final int LOOK_BYTES = Long.BYTES + 4;
 
-    private UnescapedLength() {}
+    /** Many short calls are compiled sooner than one long loop. */
+    private static final int CHUNK_BYTES = 1024;
+
+    /** More than can follow a value: {@code UNTIL}, an expiry time and the term. */
+    private static final int TAIL_BYTES_MAX = 64;
+
+    private final byte[] line;
+    private final int end;
+    private int at;
+    private int savedBytes;
+
+    private UnescapedLength(byte[] line, int start, int end) {
+        this.line = line;
+        this.at = start;
+        this.end = end;
+    }
 
     /** The length in bytes of the value of an entry that is one {@code SET}. */
     public static int ofValue(Entry set) {
         byte[] line = set.bytes();
-        int end = set.offset() + set.length();
-        int at = set.offset() + Operation.SET.start().length();
+        int lineEnd = set.offset() + set.length();
+        int start = nextSpace(line, set.offset() + Operation.SET.start().length(), lineEnd) + 1;
+        int end = nextSpace(line, Math.max(start, lineEnd - TAIL_BYTES_MAX), lineEnd);
+        if (FieldDecoder.isEmptyField(line, start, end)) {
+            return 0;
+        }
+        UnescapedLength count = new UnescapedLength(line, LineFormat.endOfPlain(line, start, end), end);
+        while (count.at < end) {
+            count.skipWords();
+            count.skipWordSlowly();
+        }
+        return end - start - count.savedBytes;
+    }
+
+    private static int nextSpace(byte[] line, int from, int end) {
+        int at = from;
         while (at < end && line[at] != ' ') {
             at++;
         }
-        at++;
-        if (FieldDecoder.isEmptyField(line, at, end)) {
-            return 0;
+        return at;
+    }
+
+    /**
+     * Stops before a word with one of the rare escapes: a backslash, or a character beyond ASCII. The few letters that can follow a
+     * backslash differ in single bits, which are shifted to the high bit of their byte.
+     */
+    private void skipWords() {
+        int last = Math.min(end - LOOK_BYTES, at + CHUNK_BYTES);
+        int saved = 0;
+        int next = at;
+        for (; next <= last; next += Long.BYTES) {
+            long others = (long) LONGS.get(line, next) ^ '\\' * EACH;
+            long escapes = ~(((others & LOW_BITS) + LOW_BITS) | others | LOW_BITS);
+            long letters = (long) LONGS.get(line, next + 1);
+            long ofBackslash = escapes & ~(letters << 2);
+            long ofByte = escapes & letters << 3 & letters << 4;
+            long ofCharacter = escapes & letters << 5 & letters << 7;
+            long firstDigits = (long) LONGS.get(line, next + 2);
+            long thirdDigits = (long) LONGS.get(line, next + 4);
+            long beyondAscii = firstDigits << 6 | firstDigits << 7 | thirdDigits << 1 | thirdDigits << 4;
+            if ((ofBackslash | (ofCharacter & beyondAscii)) != 0) {
+                break;
+            }
+            saved += Long.bitCount(escapes) + 2 * Long.bitCount(ofByte) + 4 * Long.bitCount(ofCharacter);
         }
-        int length = 0;
-        while (at < end && line[at] != ' ') {
-            int inWord = at + LOOK_BYTES <= end ? ofWord(line, at) : Integer.MIN_VALUE;
-            if (inWord != Integer.MIN_VALUE) {
-                length += inWord;
-                at += Long.BYTES;
-            } else if (line[at] == '\\' && at + 1 < end) {
-                length += 2 - savedBy(line, at, end);
-                at += 2;
-            } else {
-                length++;
-                at++;
+        at = next;
+        savedBytes += saved;
+    }
+
+    /** Passes the next eight bytes one escape at a time. */
+    private void skipWordSlowly() {
+        for (int stop = Math.min(end, at + Long.BYTES); at < stop; at++) {
+            if (line[at] == '\\' && ++at < end) {
+                savedBytes += switch (line[at]) {
+                    case 'x' -> 3;
+                    case 'u' -> Escapes.TEXT_BYTES_MAX - LineFormat.utf8Length(LineFormat.hex(line, at + 1, 4, end));
+                    default -> 1;
+                };
             }
         }
-        return length;
-    }
-
-    /** Eight less what the escapes that begin in this word save; {@link Integer#MIN_VALUE} if it has a space or an escaped backslash. */
-    private static int ofWord(byte[] line, int at) {
-        long word = (long) LONGS.get(line, at);
-        long letters = (long) LONGS.get(line, at + 1);
-        long escapes = equal(word, '\\');
-        if ((equal(word, ' ') | (escapes & equal(letters, '\\'))) != 0) {
-            return Integer.MIN_VALUE;
-        }
-        long characters = escapes & equal(letters, 'u');
-        long belowHundred = equal((long) LONGS.get(line, at + 2), '0');
-        long thirdDigits = (long) LONGS.get(line, at + 4);
-        long fromEight = thirdDigits << 4 | thirdDigits << 1;
-        return Long.BYTES
-                - Long.bitCount(escapes)
-                - 2 * Long.bitCount(escapes & equal(letters, 'x'))
-                - 2 * Long.bitCount(characters)
-                - Long.bitCount(characters & belowHundred)
-                - Long.bitCount(characters & belowHundred & ~fromEight);
-    }
-
-    /** How much shorter the bytes are than the escape that begins here. */
-    private static int savedBy(byte[] line, int at, int end) {
-        return switch (line[at + 1]) {
-            case 'x' -> 3;
-            case 'u' -> Escapes.TEXT_BYTES_MAX - LineFormat.utf8Length(LineFormat.hex(line, at + 2, 4, end));
-            default -> 1;
-        };
-    }
-
-    /** Sets the high bit of exactly those bytes of the word that equal {@code unit}. */
-    private static long equal(long word, char unit) {
-        long difference = word ^ unit * EACH;
-        return ~(((difference & LOW_BITS) + LOW_BITS) | difference | LOW_BITS);
     }
 }

@@ -34,6 +34,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
      * @param bytesMax largest message allowed
      */
     public FrameDecoder(Parser<? extends MessageLite> parser, int bytesMax) {
+        setCumulator(LargeFrames::cumulate);
         expect(parser, bytesMax);
     }
 

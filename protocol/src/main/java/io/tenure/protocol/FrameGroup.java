@@ -13,6 +13,8 @@ public final class FrameGroup {
     private static final int BYTES_MAX = 64 << 10;
 
     private static final int BYTES_MIN = 256;
+
+    /** From here on a message gets a buffer of its own, of just its size. */
     private static final int LARGE_BYTES = 16 << 10;
 
     private final Channel channel;
@@ -33,7 +35,15 @@ public final class FrameGroup {
             return;
         }
         try {
-            Frames.append(message, buffer(Frames.sizeBytes(message)));
+            int bytes = Frames.sizeBytes(message);
+            if (bytes >= LARGE_BYTES) {
+                write();
+                gathered = Frames.encode(message, channel.alloc());
+                dirty = true;
+                write();
+                return;
+            }
+            Frames.append(message, buffer(bytes));
             added();
         } catch (RuntimeException | Error e) {
             fail(e);
@@ -73,9 +83,6 @@ public final class FrameGroup {
     }
 
     private ByteBuf buffer(int bytes) {
-        if (bytes >= LARGE_BYTES) {
-            write(); // A buffer of its own, of just its size.
-        }
         if (gathered == null) {
             gathered = channel.alloc().ioBuffer(Math.max(expectedBytes, bytes));
         }

@@ -37,9 +37,12 @@ public final class Frames {
         return HEADER_BYTES + message.getSerializedSize();
     }
 
-    /** The message as one frame, in a buffer of exactly its size, which the caller releases. */
+    /** The message as one frame, in a buffer that the caller releases. */
     public static ByteBuf encode(MessageLite message, ByteBufAllocator allocator) {
         int size = sizeBytes(message);
+        if (size > LargeFrames.BYTES_MIN) {
+            return LargeFrames.encode(message, allocator);
+        }
         ByteBuf frame = allocator.ioBuffer(size, size);
         try {
             append(message, frame);

@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +43,7 @@ public record Transport(
     private static final long TASKS_MILLIS_MAX = 1;
 
     /** Timers run between polls. The kernel reports ready sockets in turn, so none is left out. */
-    private static final int SOCKETS_A_POLL_MAX = 128;
+    private static final int SOCKETS_A_POLL_MAX = 64;
 
     /** The best that works here. */
     public static Transport best() {
@@ -65,10 +66,16 @@ public record Transport(
         };
     }
 
-    /** Polls its sockets as soon as its time for tasks is up. Netty checks that time only after every 64th task. */
+    /**
+     * Between two polls of its sockets it runs all tasks and timers that were waiting, so that none falls behind. Tasks that these add
+     * run only while there is time left. Netty itself checks the time only after every 64th task, however long they take.
+     */
     private static final class PromptLoop extends SingleThreadIoEventLoop {
         private boolean isTimed;
-        private boolean isFirstTask;
+
+        /** Negative before the due timers have joined the queue. */
+        private int waitingTasks;
+
         private long tasksEndNanos;
 
         PromptLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
@@ -78,10 +85,10 @@ public record Transport(
         @Override
         protected boolean runAllTasks(long timeoutNanos) {
             isTimed = true;
-            isFirstTask = true;
+            waitingTasks = -1;
             tasksEndNanos = System.nanoTime() + timeoutNanos;
             try {
-                return super.runAllTasks(timeoutNanos);
+                return super.runAllTasks(TimeUnit.DAYS.toNanos(1));
             } finally {
                 isTimed = false;
             }
@@ -89,9 +96,15 @@ public record Transport(
 
         @Override
         protected Runnable pollTask() {
-            boolean isOver = isTimed && !isFirstTask && System.nanoTime() - tasksEndNanos >= 0;
-            isFirstTask = false;
-            return isOver ? null : super.pollTask();
+            if (isTimed) {
+                waitingTasks = waitingTasks < 0 ? pendingTasks() : waitingTasks;
+                if (waitingTasks > 0) {
+                    waitingTasks--;
+                } else if (System.nanoTime() - tasksEndNanos >= 0) {
+                    return null;
+                }
+            }
+            return super.pollTask();
         }
     }
 }

@@ -1,0 +1,49 @@
+package io.tenure.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.protocol.proto.ClientReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LargeFramesTest {
+    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void largeAndSmallFramesArriveWholeHoweverTheyAreReadAndNoBufferIsLeft(int seed) {
+        Random random = new Random(seed);
+        EmbeddedChannel channel =
+                new EmbeddedChannel(new FrameDecoder(ClientReply.parser(), Limits.PEER_FRAME_BYTES_MAX));
+        channel.config().setAllocator(allocator);
+        List<ClientReply> sent = new ArrayList<>();
+        ByteBuf stream = allocator.buffer();
+        for (int bytes : new int[] {10, 2 << 20, 100, 30_000, 3 << 20, (2 << 20) - 8, 0, 70_000}) {
+            byte[] value = new byte[bytes];
+            random.nextBytes(value);
+            sent.add(ClientReply.newBuilder()
+                    .setValue(ByteString.copyFrom(value))
+                    .build());
+            ByteBuf frame = Frames.encode(sent.get(sent.size() - 1), allocator);
+            assertThat(frame.nioBufferCount() > 1).as("in pieces").isEqualTo(bytes > 1 << 20);
+            stream.writeBytes(frame);
+            frame.release();
+        }
+        while (stream.isReadable()) {
+            int bytes = Math.min(stream.readableBytes(), 1 + random.nextInt(random.nextBoolean() ? 100 : 65_536));
+            channel.writeInbound(allocator.buffer(bytes + random.nextInt(100)).writeBytes(stream, bytes));
+        }
+        stream.release();
+
+        assertThat(List.copyOf(channel.inboundMessages()).equals(sent)).isTrue();
+        assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory())
+                .isZero();
+    }
+}
