@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>protocol</artifactId>
@@ -25,6 +25,13 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- Maven writes the version into version.txt. -->
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>

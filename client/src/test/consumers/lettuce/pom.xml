@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>client</artifactId>
-      <version>0.1.0</version>
+      <version>${tenure.version}</version>
     </dependency>
   </dependencies>
 

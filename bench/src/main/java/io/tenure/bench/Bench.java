@@ -6,6 +6,7 @@ import io.tenure.bench.geo.GeoCommand;
 import io.tenure.bench.geo.GeoReportCommand;
 import io.tenure.bench.redis.CompareRedisCommand;
 import io.tenure.command.CommandProcess;
+import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench.jar",
         mixinStandardHelpOptions = true,
-        version = "tenure 0.1.0",
+        versionProvider = Bench.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         description = "Loads a cluster, and judges what it did.",
         subcommands = {
@@ -86,5 +87,13 @@ public final class Bench implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "which command?");
+    }
+
+    /** What {@code --version} prints. */
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"tenure " + TenureVersion.current()};
+        }
     }
 }

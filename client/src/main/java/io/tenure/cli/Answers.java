@@ -31,6 +31,7 @@ final class Answers {
             "LAST",
             "COMMIT",
             "MEMORY MIB",
+            "VERSION",
             "");
 
     private Answers() {}
@@ -119,6 +120,8 @@ final class Answers {
             String error = report.map(ClusterStatus.Report::trouble).orElse(node.error());
             json.writeStringField("error", error.isEmpty() ? null : error);
             writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
+            json.writeStringField(
+                    "version", report.flatMap(ClusterStatus.Report::version).orElse(null));
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -204,9 +207,10 @@ final class Answers {
                             String.valueOf(report.lastIndex()),
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
+                            report.version().orElse("<0.2.0"),
                             report.trouble()))
                     .orElseGet(() -> List.of(
-                            id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", node.error())));
+                            id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", "-", node.error())));
         }
         if (!status.cluster().isEmpty()) {
             out.println("cluster " + status.cluster());

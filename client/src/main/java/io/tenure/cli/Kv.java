@@ -18,6 +18,7 @@ import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.CommandProcess;
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -677,8 +678,7 @@ public final class Kv implements Callable<Integer> {
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = Kv.class.getPackage().getImplementationVersion();
-            return new String[] {"tenure " + (version == null ? "(not packaged)" : version)};
+            return new String[] {"tenure " + TenureVersion.current()};
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tenure.client;
 
+import io.tenure.protocol.TenureVersion;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -69,6 +70,11 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
                 Optional<Timing> timing,
                 String trouble) {
             this(role, term, leader, leaseLeftMillis, lastIndex, commitIndex, appliedIndex, timing, trouble, Map.of());
+        }
+
+        /** Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0. */
+        public Optional<String> version() {
+            return TenureVersion.reportedIn(numbers);
         }
     }
 

@@ -241,6 +241,9 @@ public final class FakeCluster implements AutoCloseable {
                         .setLeaseMillis(350)
                         .setElectionTimeoutMinMillis(400)
                         .setElectionTimeoutMaxMillis(700));
+        if (node != 0) { // Node 0 is of version 0.1.0, which reports no version.
+            status.addNumbers(NamedNumber.newBuilder().setName("version").setValue(1_002_003));
+        }
         if (wantsSlowWrites && slowWrites.containsKey(node)) {
             status.addSlowWrites(slowWrites.get(node));
         }

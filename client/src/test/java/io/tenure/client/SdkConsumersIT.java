@@ -3,6 +3,7 @@ package io.tenure.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The SDK as others get it: its packaged artifact, in projects that have a Netty and a protobuf of their own. */
 @Timeout(300)
 class SdkConsumersIT {
-    private static final String VERSION = "0.1.0";
+    private static final String VERSION = TenureVersion.current();
     private static final Path MODULE = Path.of("").toAbsolutePath();
     private static final Path JAR = MODULE.resolve("target/client-" + VERSION + ".jar");
     private static final String SHADED = "io.tenure.client.shaded.";
@@ -159,6 +160,7 @@ class SdkConsumersIT {
                         "-B",
                         "-ntp",
                         "-Dmaven.repo.local=" + repository,
+                        "-Dtenure.version=" + VERSION,
                         "-Dmdep.outputFile=classpath",
                         "org.apache.maven.plugins:maven-compiler-plugin:"
                                 + System.getProperty("maven-compiler-plugin.version") + ":compile",

@@ -8,6 +8,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.net.Network;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import java.util.List;
@@ -174,6 +175,7 @@ final class Routes {
     }
 
     private static Response status(NodeStatus status) {
+        Map<String, Long> numbers = NamedNumbers.of(status);
         return Response.json(HttpResponseStatus.OK, json -> {
             json.writeStringField("cluster", status.getClusterId());
             json.writeNumberField("node", status.getNodeId());
@@ -185,8 +187,9 @@ final class Routes {
             json.writeNumberField("commitIndex", status.getCommitIndex());
             json.writeNumberField("appliedIndex", status.getAppliedIndex());
             json.writeStringField("trouble", status.getTrouble());
+            json.writeStringField("version", TenureVersion.reportedIn(numbers).orElse(null));
             json.writeObjectFieldStart("numbers");
-            for (Map.Entry<String, Long> number : NamedNumbers.of(status).entrySet()) {
+            for (Map.Entry<String, Long> number : numbers.entrySet()) {
                 json.writeNumberField(number.getKey(), number.getValue());
             }
             json.writeEndObject();

@@ -1,5 +1,6 @@
 package io.tenure.node;
 
+import io.tenure.protocol.TenureVersion;
 import ch.qos.logback.classic.Level;
 import io.tenure.command.CommandProcess;
 import io.tenure.disk.FileDisk;
@@ -122,7 +123,7 @@ final class Main implements Callable<Integer> {
 
     private void run(Settings settings) throws InterruptedException, RanException {
         logFrom(settings.logLevel());
-        LOG.info("tenure {} starts with {}, {}", versionText(), conf, settings.timingSummary());
+        LOG.info("tenure {} starts with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
         Rehearsals rehearsals = Rehearsals.begin(settings.toParameters());
         NodeProcess node = start(settings);
         rehearsals.onStarted();
@@ -203,11 +204,6 @@ final class Main implements Callable<Integer> {
         err.flush();
     }
 
-    private static String versionText() {
-        String version = Main.class.getPackage().getImplementationVersion();
-        return version == null ? "built from source" : version;
-    }
-
     /** Says that the node had started before something went wrong. */
     private static final class RanException extends Exception {
         private static final long serialVersionUID = 1;
@@ -217,11 +213,11 @@ final class Main implements Callable<Integer> {
         }
     }
 
-    /** The version, from the manifest of the jar. */
+    /** What {@code --version} prints. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"tenure " + versionText()};
+            return new String[] {"tenure " + TenureVersion.current()};
         }
     }
 }

@@ -41,6 +41,7 @@ import io.tenure.peer.MemberFormats;
 import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.Input;
@@ -412,6 +413,8 @@ final class NodeAssembly {
         numbers.put("format", () -> store.switchIndex() > 0 ? Format.LATEST : Format.FIRST);
         numbers.put("heldBytes", store::heldBytes);
         numbers.put("scrubPasses", scrubStage::passes);
+        long version = TenureVersion.toNumber(TenureVersion.current());
+        numbers.put(TenureVersion.NUMBER_NAME, () -> version);
         numbers.put("watchers", () -> gateway.watchers());
         return numbers;
     }

@@ -7,6 +7,7 @@ import io.tenure.handoff.NodeStatus;
 import io.tenure.net.FlightRecorder;
 import io.tenure.net.GatewayMeter;
 import io.tenure.node.settings.Settings;
+import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Role;
@@ -27,6 +28,7 @@ final class NodeMetrics {
     private final Settings settings;
     private final Clock clock;
     private final Durations forces;
+    private final String version = TenureVersion.current();
 
     NodeMetrics(Settings settings, Clock clock, Durations forces) {
         this.settings = settings;
@@ -54,6 +56,7 @@ final class NodeMetrics {
                 one(status != null && status.role() == Role.LEADER));
         text.gauge("tenure_repairing", "Whether damaged files are being mended.", one(isRepairing));
         text.histogram("tenure_disk_wal_fsync_duration_seconds", "Forces of logs.txt.", forces);
+        text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
         addProcess(text);
         if (status != null) {
             addLog(text, status, assembly.store());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.client.WriteResult;
 import io.tenure.node.ClusterWithPorts;
+import io.tenure.protocol.TenureVersion;
 import io.tenure.redis.RespClient;
 import java.io.IOException;
 import java.net.URI;
@@ -276,6 +277,14 @@ final class HttpPortTest {
                 assertThat(slow.ownForce().orElseThrow()).isPositive().isLessThanOrEqualTo(slow.commit());
             });
         }
+    }
+
+    @Test
+    void aNodeReportsItsVersion() throws Exception {
+        String version = TenureVersion.current();
+        assertThat(get(cluster.follower(), "/status")).contains("\"version\":\"" + version + "\"");
+        assertThat(get(cluster.follower(), "/metrics"))
+                .contains("\ntenure_build_info{version=\"" + version + "\"} 1\n");
     }
 
     @Test

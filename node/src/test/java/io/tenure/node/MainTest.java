@@ -2,6 +2,7 @@ package io.tenure.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.protocol.TenureVersion;
 import io.tenure.disk.FileDisk;
 import io.tenure.folder.Identity;
 import io.tenure.folder.JournalException;
@@ -123,7 +124,7 @@ final class MainTest {
         assertThat(help.code).isZero();
         assertThat(help.out).contains("--conf=FILE", "--check", "--version", "verify");
         assertThat(version.code).isZero();
-        assertThat(version.out).startsWith("tenure ");
+        assertThat(version.out).isEqualTo("tenure " + TenureVersion.current() + "\n");
         assertThat(verifyHelp.code).isZero();
         assertThat(verifyHelp.out).contains("--data=DIR");
     }

@@ -6,6 +6,7 @@ import io.tenure.bench.Workload;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.net.FreePorts;
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -139,8 +140,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private static String version() {
-        String version = Systems.class.getPackage().getImplementationVersion();
-        return version == null ? "of this build" : version;
+        return TenureVersion.current();
     }
 
     private List<String> drive(String addresses) {

@@ -9,6 +9,7 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +58,7 @@ final class TenureSystem implements GeoSystem {
     }
 
     static String version() {
-        String version = TenureSystem.class.getPackage().getImplementationVersion();
-        return version == null ? "of this build" : version;
+        return TenureVersion.current();
     }
 
     @Override
