@@ -40,7 +40,7 @@ public final class FencedLock {
 
     /**
      * Waits for the lock behind those that were waiting before, up to a second longer than {@code patience}. The result is empty if
-     * this caller's turn has not come by then. With no patience, this is {@link #tryAcquire}. The wait outlasts an outage, and may then
+     * the lock is still held by then. With no patience, this is {@link #tryAcquire}. The wait outlasts an outage, and may then
      * take the client's timeout longer. A waiter that crashes delays those behind it for up to its time to live.
      *
      * @throws io.tenure.client.TenureException if the cluster is unreachable when the patience ends, or the thread is interrupted
@@ -52,7 +52,8 @@ public final class FencedLock {
         }
         KeyWait wait = new KeyWait(keepAlive, patience);
         try (LockQueue queue = new LockQueue(keepAlive, key, wait)) {
-            return wait.repeat(() -> queue.advance(this::tryAcquire));
+            // A waiter that has crashed may stand ahead in the queue while the lock is free.
+            return wait.repeat(() -> queue.advance(this::tryAcquire)).or(this::tryAcquire);
         }
     }
 }
