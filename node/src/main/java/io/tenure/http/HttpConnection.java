@@ -107,7 +107,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             step.run();
         } catch (HttpException e) {
             refuse(e.response());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             fail(e);
         }
         if (!input.isReadable()) {

@@ -48,7 +48,7 @@ public final class ClientGateway implements Stage {
     private static final int REPLIES_A_TURN_MAX = 4096;
 
     /** Of the keys and values of one request that are written to {@code dump.txt}; formatting more would delay heartbeats. */
-    private static final int TOLD_BYTES_MAX = 32 << 10;
+    private static final int TOLD_BYTES_MAX = 128 << 10;
 
     /** Writing to a socket takes about as long as copying so many bytes. */
     private static final int FLUSH_WORK_BYTES = 8 << 10;
@@ -81,6 +81,9 @@ public final class ClientGateway implements Stage {
     private long nowNanos;
 
     private boolean isNowKnown;
+
+    /** So many of {@link #answered} are flushed before more replies are taken, so that replies do not pile up in buffers. */
+    private int flushesOwed;
 
     /** A connected client. Made by {@link #connect}. */
     public static final class Client {
@@ -501,8 +504,7 @@ public final class ClientGateway implements Stage {
     @Override
     public int doWork() {
         isNowKnown = false;
-        // Flushes that the last turn has left go first, so that replies do not pile up in buffers.
-        int count = answered.isEmpty() ? takeReplies() : 0;
+        int count = flushesOwed == 0 ? takeReplies() : 0;
         boolean watchesHaveMore = watches.turn();
         flushAnswered();
         if (count > 0) {
@@ -520,6 +522,7 @@ public final class ClientGateway implements Stage {
                 && seams.replies().drain(onAnswer, 1) > 0) {
             count++;
         }
+        flushesOwed = answered.size();
         return count;
     }
 
@@ -527,6 +530,7 @@ public final class ClientGateway implements Stage {
         budget.beginTurn();
         while (!answered.isEmpty() && !budget.isSpent()) {
             Client client = answered.remove();
+            flushesOwed = Math.max(0, flushesOwed - 1);
             client.isAnswered = false;
             if (!client.closed) {
                 client.connection.flush();

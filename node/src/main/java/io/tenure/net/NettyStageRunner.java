@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * before {@link #start} are not lost. Any thread may ring, start and stop.
  */
 public final class NettyStageRunner implements Doorbell {
-    /** Of a stage that has work left after each; the loop itself looks at its clock only after 64 tasks, however long they take. */
+    /** Of a stage that has work left after each; after so many short turns the loop polls its sockets. */
     static final int TURNS_IN_A_ROW_MAX = 4;
 
     private final EventLoop loop;

@@ -34,8 +34,10 @@ final class ScrubStage implements Stage {
     private long dueNanos;
     private long toldNanos;
 
-    /** Makes the stage; the first pass is due after the usual time, as the node has just read everything. */
-    /** Each pass begins with {@code verifyNotes}, for the small files that {@code scrub} does not read. */
+    /**
+     * Makes the stage; the first pass is due after the usual time, as the node has just read everything. Each pass begins with
+     * {@code verifyNotes}, for the small files that {@code scrub} does not read.
+     */
     ScrubStage(Scrub scrub, Runnable verifyNotes, Clock clock, SettingsScrub settings) {
         this.verifyNotes = verifyNotes;
         this.scrub = scrub;

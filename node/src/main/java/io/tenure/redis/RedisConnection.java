@@ -135,7 +135,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         isInTurn = true;
         try {
             work();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             exceptionCaught(context, e);
         } finally {
             isInTurn = false;

@@ -67,7 +67,32 @@ class ClientGatewayTest {
                 GetManyRequest.newBuilder().addAllKeys(Collections.nCopies(200, ByteString.copyFrom(new byte[4096])));
         node.gateway.onRequest(
                 client, ClientRequest.newBuilder().setGetMany(get).build());
-        assertThat(node.received.size()).isEqualTo(9);
+        assertThat(node.received.size()).isEqualTo(33);
+    }
+
+    /** There are more of them than one turn flushes, and each asks again at once. */
+    @Test
+    void busyWatchersDoNotKeepOtherRepliesWaiting() {
+        node.lead(4);
+        List<ClientGateway.Client> watchers = Stream.generate(
+                        () -> node.gateway.connect(new GatewayFixture.FakeConnection()))
+                .limit(300)
+                .toList();
+        ClientRequest watch = ClientRequest.newBuilder()
+                .setWatch(WatchRequest.newBuilder().setAfterIndex(10).setWaitMillis(1000))
+                .build();
+        node.gateway.onRequest(client, get(1, "name1"));
+        node.drainRing();
+        for (int turn = 0; turn < 10; turn++) {
+            watchers.forEach(watcher -> node.gateway.onRequest(watcher, watch));
+            if (turn == 3) {
+                node.done(12, 0, "Sam");
+            } else {
+                node.gateway.doWork();
+            }
+        }
+        assertThat(connection.sent).hasSize(1);
+        assertThat(connection.flushes).isEqualTo(1);
     }
 
     @Test

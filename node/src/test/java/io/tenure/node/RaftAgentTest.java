@@ -2,6 +2,7 @@ package io.tenure.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tenure.entry.KeyValue;
 import io.tenure.entry.LineEncoder;
 import io.tenure.entry.Operation;
@@ -22,6 +23,10 @@ import io.tenure.peer.PeerInbox;
 import io.tenure.peer.PeerRepairs;
 import io.tenure.peer.PeerSender;
 import io.tenure.peer.RepairMessage;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Event;
@@ -35,10 +40,12 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
+import io.tenure.store.Applier;
 import io.tenure.store.SessionTable;
 import io.tenure.store.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -66,6 +73,7 @@ final class RaftAgentTest {
     private final Inbox<Answer> replies = new Inbox<>(RaftRings.REPLIES_MAX, () -> {});
     private final List<PeerMessage> sent = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
+    private final StateMachine store = new StateMachine();
     private final RaftAgent agent = agent();
 
     /**
@@ -154,7 +162,6 @@ final class RaftAgentTest {
     @Test
     void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
         lead();
-        StateMachine store = new StateMachine();
         store.startLoad();
         for (int key = 1000; key < 2000; key++) {
             store.load(KeyValue.stamp(KeyValue.of("k" + key, "v"), 1, 1));
@@ -210,6 +217,59 @@ final class RaftAgentTest {
 
         assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aRetryThatArrivesWhileItsTransactionIsHalfEvaluatedIsNotAppendedAgain() {
+        beginLongTransaction();
+        offerLongTransaction(78);
+        for (int turns = 0; agent.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(100);
+        }
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(2);
+        assertThat(new String(agent.raft().log().entry(2).bytes(), StandardCharsets.UTF_8))
+                .isEqualTo("SET n 1 0\n");
+        assertThat(replies.isEmpty()).as("nobody is refused").isTrue();
+    }
+
+    @Test
+    void aHalfEvaluatedTransactionIsRefusedIfTheTermEnds() {
+        beginLongTransaction();
+        peers.offer(1, new Message.AppendEntry(1, new EntryId(1, 0), List.of(), 1, 0, 0, 1));
+        assertThat(agent.doWork()).as("work left").isZero();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    private void beginLongTransaction() {
+        lead();
+        new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
+                .apply(1, List.of(LineEncoder.formatSwitch(0)));
+        offerLongTransaction(77);
+        assertThat(agent.doWork()).as("work left").isPositive();
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    /** It adds 1 to a counter, and then reads more keys than one turn allows. */
+    private void offerLongTransaction(long ticket) {
+        KeyStep read = KeyStep.newBuilder()
+                .setKind(StepKind.GET)
+                .setKey(ByteString.copyFrom(new byte[4096]))
+                .build();
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder()
+                .setSession(1)
+                .setBirthIndex(1)
+                .setNumber(1)
+                .addSteps(KeyStep.newBuilder()
+                        .setKind(StepKind.ADD)
+                        .setKey(ByteString.copyFromUtf8("n"))
+                        .setAmount(1))
+                .addAllSteps(Collections.nCopies(999, read));
+        assertThat(clients.offer(
+                        ticket,
+                        ClientRequest.newBuilder().setTransaction(transaction).build()))
+                .isTrue();
     }
 
     private void offerSet(long ticket, byte[] value) {
@@ -286,7 +346,7 @@ final class RaftAgentTest {
                 new AtomicLong(),
                 new AtomicReference<>(),
                 new AtomicReference<>(),
-                new StateMachine(),
+                store,
                 new AtomicReference<>(DiskSpace.UNKNOWN),
                 new TimeNote(TimeReading.ZERO, () -> {}),
                 new Inbox<>(16, () -> {}));
