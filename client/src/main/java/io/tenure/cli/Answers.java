@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Prints answers, for people or for programs: JSON is one object on one line. */
+/** Prints results as text or as JSON, which is one object on one line. */
 final class Answers {
     private static final List<String> COLUMNS = List.of(
             "NODE",
@@ -40,6 +40,32 @@ final class Answers {
     @FunctionalInterface
     interface Fields {
         void write(JsonGenerator json) throws IOException;
+    }
+
+    static void printNumber(PrintWriter out, Format format, String field, long number) {
+        if (format == Format.JSON) {
+            printJson(out, json -> json.writeNumberField(field, number));
+        } else {
+            out.println(number);
+        }
+    }
+
+    static void printHealthy(PrintWriter out, Format format, int leader) {
+        if (format == Format.TEXT) {
+            out.println("healthy: node " + leader + " is the leader, and a majority responds");
+            return;
+        }
+        printJson(out, json -> {
+            json.writeBooleanField("healthy", true);
+            json.writeNumberField("leader", leader);
+        });
+    }
+
+    static void printUnhealthyAsJson(PrintWriter out, String error) {
+        printJson(out, json -> {
+            json.writeBooleanField("healthy", false);
+            json.writeStringField("error", error);
+        });
     }
 
     static void printWritten(PrintWriter out, Format format, String key, WriteResult result) {
@@ -185,7 +211,7 @@ final class Answers {
             fields.write(json);
             json.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException("a string can't be written to", e);
+            throw new UncheckedIOException("writing JSON to a string failed", e);
         }
         out.println(text);
     }

@@ -9,19 +9,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Sends a write for the first time, or again under the name that it had when its outcome was unknown. */
+/** Sends a write, or retries one whose outcome was unknown under its original request ID. */
 final class AskOption {
     private static final Pattern NAME = Pattern.compile("[1-9]\\d{0,17}\\.\\d{1,18}\\.[1-9]\\d{0,17}");
 
     @Option(
             names = "--ask",
-            paramLabel = "NAME",
-            description = "This very command ended as unknown, and told that name: it takes effect once in all.")
+            paramLabel = "REQUEST_ID",
+            description =
+                    "Retry a write whose outcome was unknown. Repeat the command with the request ID that it printed;"
+                            + " the write is applied at most once.")
     private String name;
 
     static String advice(RequestId id) {
-        return "to have it take effect once, repeat the command with --ask " + id.session() + '.' + id.birthIndex()
-                + '.' + id.number();
+        return "to retry without applying the write twice, repeat the command with --ask " + id.session() + '.'
+                + id.birthIndex() + '.' + id.number();
     }
 
     WriteResult set(TenureClient client, String key, String value) throws IOException {
@@ -43,7 +45,7 @@ final class AskOption {
     private long[] parts() throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new IOException("'" + name
-                    + "' is no name of a write; --ask wants the three numbers that kv told, as in 4294967297.1.1");
+                    + "' is not a request ID; --ask needs the three numbers that kv printed, such as 4294967297.1.1");
         }
         return Stream.of(name.split("\\.")).mapToLong(Long::parseLong).toArray();
     }

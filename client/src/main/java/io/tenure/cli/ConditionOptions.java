@@ -8,24 +8,24 @@ import picocli.CommandLine.Option;
 
 /** What must hold of the key of a command. */
 final class ConditionOptions {
-    @Option(names = "--if-absent", description = "Only if there is no such key.")
+    @Option(names = "--if-absent", description = "Write only if the key is absent.")
     private boolean ifAbsent;
 
-    @Option(names = "--if-present", description = "Only if the key is there.")
+    @Option(names = "--if-present", description = "Write only if the key exists.")
     private boolean ifPresent;
 
-    @Option(names = "--if-value", paramLabel = "OLD", description = "Only if the key has this value.")
+    @Option(names = "--if-value", paramLabel = "OLD", description = "Write only if the key has this value.")
     private String ifValue;
 
     @Option(
             names = "--if-revision",
             paramLabel = "N",
-            description = "Only if the key has this revision, as get --revision tells it; 0 if it is absent.")
+            description = "Write only if the key has this revision (see 'kv get --revision'); 0 means absent.")
     private Long ifRevision;
 
     List<Condition> on(byte[] key, Spelling spelling) throws IOException {
         if (ifAbsent && (ifPresent || ifValue != null)) {
-            throw new IOException("--if-absent can't hold together with --if-present or --if-value");
+            throw new IOException("--if-absent cannot be combined with --if-present or --if-value");
         }
         List<Condition> conditions = new ArrayList<>();
         if (ifAbsent) {

@@ -3,6 +3,7 @@ package io.tenure.cli;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.Kv.Format;
 import io.tenure.client.Conflict;
+import io.tenure.client.KeyEntry;
 import io.tenure.client.StepResult;
 import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
@@ -18,20 +19,20 @@ import java.util.Optional;
 record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
     private static final int QUOTED_CHARS_MAX = 200;
 
-    /** With {@code tellsSteps} there is a line of text for each step, else one for all. */
-    void print(TypedTransaction typed, WriteResult result, boolean tellsSteps) {
+    /** With {@code printsSteps} there is a line of text for each step, else one for all. */
+    void print(TypedTransaction typed, WriteResult result, boolean printsSteps) {
         if (format == Format.JSON) {
             Answers.printJson(out, json -> write(json, typed, result));
         } else if (!result.held()) {
-            err.println("kv: did not hold: "
+            err.println("kv: condition failed: "
                     + result.conflict()
                             .map(conflict -> explain(typed, conflict))
-                            .orElse("nothing was changed; why is no longer known"));
-        } else if (!tellsSteps || typed.named.isEmpty()) {
+                            .orElse("nothing was changed, and the cluster no longer knows which condition failed"));
+        } else if (!printsSteps || typed.named.isEmpty()) {
             out.println("OK");
         } else if (result.steps().isEmpty()) {
             err.println("kv: done" + (result.changed() ? " at revision " + result.revision() : "")
-                    + "; the first answer got lost, and the results are no longer known");
+                    + "; the first response was lost, so the results of the steps are not available");
         } else {
             for (int i = 0; i < typed.named.size(); i++) {
                 out.println(line(typed.named.get(i), result.steps().get(i)));
@@ -119,7 +120,7 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
                                 .orElse("a value that is not UTF-8"))
                 .orElse(" is absent");
         boolean isOfSum = conflict.position() >= typed.conditionKeys.size();
-        return (isOfSum ? "value and sum must be plain numbers of 64 bits, as 7 or -12; " : "")
+        return (isOfSum ? "the value and the sum must be 64-bit decimal integers, such as 7 or -12; " : "")
                 + quote(keyOf(typed, conflict))
                 + state;
     }
@@ -131,8 +132,32 @@ record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spel
                 : typed.named.get(step).key();
     }
 
-    private static String quote(String text) {
+    static String quote(String text) {
         return "'" + OneLine.of(text, QUOTED_CHARS_MAX) + "'";
+    }
+
+    /** Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the format upgrade. */
+    void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
+        writeTextOrBase64(json, "key", entry.keyBytes());
+        if (entry.isDeleted()) {
+            json.writeNullField("value");
+        } else if (withValue) {
+            writeTextOrBase64(json, "value", entry.valueBytes());
+        }
+        if (entry.revision() == Versioned.NO_REVISION) {
+            json.writeNullField("revision");
+        } else {
+            json.writeNumberField("revision", entry.revision());
+        }
+    }
+
+    private void writeTextOrBase64(JsonGenerator json, String name, byte[] bytes) throws IOException {
+        Optional<String> printed = spelling.printed(bytes);
+        if (printed.isPresent()) {
+            json.writeStringField(name, printed.get());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes);
+        }
     }
 
     private void write(JsonGenerator json, TypedTransaction typed, WriteResult result) throws IOException {

@@ -45,16 +45,16 @@ final class PlacementTable {
         Answers.printRows(out, rows);
         out.println(
                 placement.reads() + placement.writes() > 0
-                        ? "by " + placement.reads() + " reads and " + placement.writes() + " writes of late"
-                        : "no client has told yet where it is: as if there were as many at each node");
+                        ? "based on " + placement.reads() + " recent reads and " + placement.writes() + " recent writes"
+                        : "no client has reported its latencies yet; assuming equal load near each node");
     }
 
     private static String remark(Outlook each, OptionalInt leader, OptionalInt fastest) {
         List<String> remarks = new ArrayList<>();
         if (leader.equals(OptionalInt.of(each.node()))) {
-            remarks.add("leads");
+            remarks.add("leader");
         } else if (!each.fit()) {
-            remarks.add("can't take over now");
+            remarks.add("cannot become leader now");
         }
         if (fastest.equals(OptionalInt.of(each.node()))) {
             remarks.add("fastest");

@@ -10,22 +10,22 @@ final class RangeOptions {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
-            description = "What the keys begin with, letter for letter (default: all keys).")
+            description = "A literal prefix, without wildcards (default: all keys).")
     private String prefix;
 
-    @Option(names = "--start", paramLabel = "KEY", description = "Instead of a prefix: from this key on.")
+    @Option(names = "--start", paramLabel = "KEY", description = "Start of a key range, inclusive.")
     private String start;
 
-    @Option(names = "--before", paramLabel = "KEY", description = "Instead of a prefix: up to, but without, this key.")
+    @Option(names = "--before", paramLabel = "KEY", description = "End of a key range, exclusive.")
     private String before;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Instead of a prefix: this key alone.")
+    @Option(names = "--key", paramLabel = "KEY", description = "Select only this key.")
     private String key;
 
     KeyRange range(Spelling spelling) throws IOException {
         boolean hasBound = start != null || before != null;
         if ((prefix != null && (hasBound || key != null)) || (hasBound && key != null)) {
-            throw new IOException("PREFIX, --key, and --start with --before exclude each other");
+            throw new IOException("select keys in only one way: by PREFIX, by --key, or by --start and --before");
         }
         if (prefix != null) {
             return KeyRange.prefix(spelling.bytes(prefix));

@@ -8,44 +8,47 @@ import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code kv scan}. */
 @Command(
         name = "scan",
-        description = "Prints keys in order, a line for each: key, tab, value.",
-        footer =
-                "%nTabs, line ends, backslashes and what is no text are printed as \\t, \\n, \\\\ and \\xHH. JSON has an object for each key.")
-final class ScanCommand implements Callable<Integer> {
-    @ParentCommand
-    private Kv kv;
-
+        description = {
+            "Print the keys of a prefix or range in order.",
+            "Each line has a key, a tab and the value. Tabs, newlines, backslashes and bytes that are not text are"
+                    + " escaped as \\t, \\n, \\\\ and \\xHH. With -o json, each line is one object."
+        },
+        footerHeading = Subcommand.EXAMPLES,
+        footer = {"  kv scan user/", "  kv scan user/ --count", "  kv scan --start a --before n --reverse --limit 10"})
+final class ScanCommand extends Subcommand {
     @Mixin
     private RangeOptions keys;
 
     @Mixin
     private Spelling spelling;
 
-    @Option(names = "--limit", paramLabel = "N", description = "No more than so many (default: all).")
+    @Option(names = "--limit", paramLabel = "N", description = "Print at most N keys (default: all).")
     private Long limit;
 
-    @Option(names = "--reverse", description = "The last key first.")
+    @Option(names = "--reverse", description = "Print the keys in descending order.")
     private boolean isReverse;
 
-    @Option(names = "--keys-only", description = "Without values.")
+    @Option(names = "--keys-only", description = "Omit the values.")
     private boolean isKeysOnly;
 
-    @Option(names = "--count", description = "Print only how many there are.")
+    @Option(names = "--count", description = "Print only the number of keys.")
     private boolean isCount;
 
-    @Option(names = "--read", paramLabel = "lease|quorum|follower|session", description = "Who answers, as with get.")
+    @Option(names = "--read", paramLabel = READ_MODES, description = "Read mode; see 'kv help get'.")
     private ReadMode mode;
 
-    @Option(names = "--max-staleness", paramLabel = "TIME", converter = Kv.Time.class, description = "As with get.")
+    @Option(
+            names = "--max-staleness",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Read from the nearest node if its data is at most this old, such as 2s.")
     private Duration maxStaleness;
 
     @Override
@@ -57,15 +60,19 @@ final class ScanCommand implements Callable<Integer> {
             throw new IOException(
                     "--count counts all keys of the range; it cannot be combined with --limit, --reverse or --keys-only");
         }
-        Scan scan = Scan.of(keys.range(spelling)).withReadOptions(kv.readOptions(mode, maxStaleness));
+        Scan scan = Scan.of(keys.range(spelling)).withReadOptions(readOptions(mode, maxStaleness));
         if (isCount) {
-            kv.printNumber("count", kv.client().scan(scan.withLimit(0)).count());
+            Answers.printNumber(
+                    kv.out(),
+                    kv.format(),
+                    "count",
+                    kv.client().scan(scan.withLimit(0)).count());
             return Kv.DONE;
         }
         scan = isReverse ? scan.reversed() : scan;
         Optional<Scan> next = Optional.of(isKeysOnly ? scan.keysOnly() : scan);
         long left = limit == null ? Long.MAX_VALUE : limit;
-        while (left > 0 && next.isPresent() && kv.out().failure().isEmpty()) {
+        while (left > 0 && next.isPresent() && kv.out().isWritable()) {
             Page page = kv.client().scan(next.get().withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)));
             page.entries().forEach(this::print);
             left -= page.entries().size();
@@ -76,7 +83,7 @@ final class ScanCommand implements Callable<Integer> {
 
     private void print(KeyEntry entry) {
         if (kv.format() == Kv.Format.JSON) {
-            Answers.printJson(kv.out(), json -> spelling.write(json, entry, !isKeysOnly));
+            Answers.printJson(kv.out(), json -> answers(spelling).write(json, entry, !isKeysOnly));
         } else {
             kv.out()
                     .print(spelling.field(entry.keyBytes())

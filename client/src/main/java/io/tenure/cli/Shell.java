@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jline.reader.Completer;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -25,25 +26,12 @@ import org.jline.terminal.TerminalBuilder;
 
 /** Commands one after another over one client, from a terminal or from a script. */
 final class Shell {
-    private static final List<String> COMMANDS = List.of(
-            "set",
-            "get",
-            "delete",
-            "del",
-            "add",
-            "mset",
-            "mget",
-            "txn",
-            "scan",
-            "watch",
-            "expire",
-            "ttl",
-            "delete-prefix",
-            "status",
-            "slow",
-            "placement",
-            "transfer",
-            "help");
+    /** These need standard input, from which the shell reads its commands. */
+    private static final List<String> UNAVAILABLE = List.of("lock", "shell");
+
+    private static final List<String> COMMANDS = Stream.concat(Commands.names().stream(), Stream.of("del"))
+            .filter(name -> !UNAVAILABLE.contains(name))
+            .toList();
 
     /** What a JVM makes of bytes that are no character. */
     private static final char LOST = '\uFFFD';
@@ -77,7 +65,7 @@ final class Shell {
                 runTerminal(terminal, keepsHistory ? history() : null);
             }
         } catch (IOException e) {
-            err.println("kv: the input failed: " + e.getMessage());
+            err.println("kv: cannot read the input: " + e.getMessage());
             return Kv.REFUSED;
         }
         return exitCode;
@@ -87,7 +75,7 @@ final class Shell {
         try {
             return History.in(System.getProperty("user.home"));
         } catch (IOException e) {
-            err.println("kv: this shell keeps no history: " + e.getMessage());
+            err.println("kv: the history will not be saved: " + e.getMessage());
             return null;
         }
     }
@@ -122,7 +110,7 @@ final class Shell {
             try {
                 String line = reader.readLine("kv " + cluster + "> ");
                 if (line.indexOf(LOST) >= 0) {
-                    refuse("the terminal sent what is not UTF-8");
+                    refuse("the line is not valid UTF-8; check the terminal's encoding");
                 } else {
                     goesOn = runLine(line);
                 }
@@ -195,30 +183,32 @@ final class Shell {
             }
             return false;
         }
-        if (words.equals(List.of("help"))) {
-            out.println("set KEY VALUE | set KEY --file FILE | get KEY [--read=lease|quorum|follower|session |"
-                    + " --max-staleness=2s] | status | slow | placement | transfer [NODE] | help COMMAND | exit");
-            out.println(
-                    "scan [PREFIX] | watch [PREFIX] --for TIME | delete-prefix PREFIX | expire KEY TIME | ttl KEY; set takes --ttl TIME");
-            out.println(
-                    "delete KEY... | add KEY [N] | mset KEY VALUE... | mget KEY... | txn WORD...; set, delete and add take"
-                            + " --if-absent, --if-present, --if-value OLD, --if-revision N");
-            out.println("Quote words that hold spaces; text that begins with a dash goes after --.");
-        } else if (COMMANDS.contains(command)) {
-            note(kv.execute(out, err, words.toArray(String[]::new)));
+        if (!out.isWritable()) {
+            // Exit code 0 would report that the rest of the script has run.
+            err.println("kv: the output was closed, so the remaining commands were not run");
+            recordExitCode(Kv.NOT_DONE);
+            return false;
+        }
+        if (COMMANDS.contains(command)) {
+            recordExitCode(kv.execute(words.toArray(String[]::new)));
+        } else if (UNAVAILABLE.contains(command)) {
+            refuse(command + " is not available in the shell; run 'kv " + command + "' on its own");
         } else {
             refuse("unknown command '" + command + "'; try help");
         }
-        // Where answers are lost, nobody learns any more what the next commands do.
+        if (words.equals(List.of("help"))) {
+            out.println("In the shell, omit 'kv', quote words that contain spaces, and type 'exit' to leave.");
+        }
+        // If the output is lost, the results of later commands would be lost too.
         return out.failure().isEmpty();
     }
 
     private void refuse(String reason) {
         err.println("kv: " + reason);
-        note(Kv.REFUSED);
+        recordExitCode(Kv.REFUSED);
     }
 
-    private void note(int code) {
+    private void recordExitCode(int code) {
         exitCode = exitCode == Kv.DONE ? code : exitCode;
     }
 
@@ -235,24 +225,9 @@ final class Shell {
                                 "--max-staleness=2s"),
                         NullCompleter.INSTANCE),
                 new ArgumentCompleter(
-                        new StringsCompleter(
-                                "set",
-                                "delete",
-                                "add",
-                                "mset",
-                                "mget",
-                                "txn",
-                                "scan",
-                                "watch",
-                                "expire",
-                                "ttl",
-                                "delete-prefix",
-                                "status",
-                                "slow",
-                                "placement",
-                                "transfer",
-                                "help",
-                                "exit"),
+                        new StringsCompleter(Stream.concat(COMMANDS.stream(), Stream.of("exit"))
+                                .filter(name -> !name.equals("get"))
+                                .toList()),
                         NullCompleter.INSTANCE));
     }
 }

@@ -23,7 +23,7 @@ final class SlowTable {
         if (format == Format.JSON) {
             Answers.printJson(out, json -> write(json, writes));
         } else if (writes.isEmpty()) {
-            out.println("no node that has answered tells of a write since its start");
+            out.println("the responding nodes have recorded no writes since they started");
         } else {
             Answers.printRows(
                     out,
@@ -35,13 +35,13 @@ final class SlowTable {
     /** Lines that tell whose writes the table lacks: without those of a former leader it may look healthy. */
     static List<String> missing(ClusterStatus status, Throwable failure) {
         if (failure != null) {
-            return List.of("kv: nodes may be missing here: " + failure.getMessage());
+            return List.of("kv: the writes of some nodes may be missing from this list: " + failure.getMessage());
         }
         return status.nodes().stream()
                 .filter(node -> node.report().isEmpty())
                 .map(node -> "kv: the writes of "
                         + (node.id().isPresent() ? "node " + node.id().getAsInt() : node.address())
-                        + " are missing here: " + node.error())
+                        + " are missing from this list: " + node.error())
                 .toList();
     }
 

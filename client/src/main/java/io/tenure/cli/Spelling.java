@@ -1,8 +1,5 @@
 package io.tenure.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.tenure.client.KeyEntry;
-import io.tenure.client.Versioned;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** How keys and values are typed and printed: as text, or as hex digits. */
 final class Spelling {
-    @Option(names = "--hex", description = "Keys and values are typed and printed as hex digits, and may be any bytes.")
+    @Option(names = "--hex", description = "Type and print keys and values as hex digits, which allows any bytes.")
     private boolean isHex;
 
     boolean isHex() {
@@ -23,7 +20,7 @@ final class Spelling {
         try {
             return isHex ? HexFormat.of().parseHex(typed) : typed.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new IOException("'" + typed + "' is not hex; --hex wants two digits for each byte, as in 00ff", e);
+            throw new IOException("'" + typed + "' is not hex; --hex needs two digits for each byte, such as 00ff", e);
         }
     }
 
@@ -55,32 +52,7 @@ final class Spelling {
         return field.toString();
     }
 
-    /** As a field of JSON; under {@code name} and "Base64" if they are no UTF-8. */
-    void write(JsonGenerator json, String name, byte[] bytes) throws IOException {
-        Optional<String> printed = printed(bytes);
-        if (printed.isPresent()) {
-            json.writeStringField(name, printed.get());
-        } else {
-            json.writeBinaryField(name + "Base64", bytes);
-        }
-    }
-
-    /** As fields of JSON; null is the value of a deletion, and the revision before the switch of formats. */
-    void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
-        write(json, "key", entry.keyBytes());
-        if (entry.isDeleted()) {
-            json.writeNullField("value");
-        } else if (withValue) {
-            write(json, "value", entry.valueBytes());
-        }
-        if (entry.revision() == Versioned.NO_REVISION) {
-            json.writeNullField("revision");
-        } else {
-            json.writeNumberField("revision", entry.revision());
-        }
-    }
-
-    /** Empty if they are no UTF-8. */
+    /** Empty if the bytes are not UTF-8. */
     static Optional<String> text(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? Optional.of(text) : Optional.empty();

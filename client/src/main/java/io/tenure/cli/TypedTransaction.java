@@ -49,7 +49,7 @@ final class TypedTransaction {
                 case "add" -> then(verb, key, Step.add(bytes, number(next(words, verb))));
                 case "append" -> then(verb, key, Step.append(bytes, spelling.bytes(next(words, verb))));
                 case "expire" -> then(verb, key, expiring(bytes, next(words, verb)));
-                default -> throw expected("'" + verb + "' is no condition and no step");
+                default -> throw expected("'" + verb + "' is not a condition or a step");
             }
         }
         return this;
@@ -82,16 +82,16 @@ final class TypedTransaction {
 
     private static String next(Iterator<String> words, String verb) throws IOException {
         if (!words.hasNext()) {
-            throw expected("the words end too early after '" + verb + "'");
+            throw expected("an argument is missing after '" + verb + "'");
         }
         return words.next();
     }
 
     private static Step expiring(byte[] key, String time) throws IOException {
         try {
-            return time.equals("never") ? Step.persist(key) : Step.expire(key, new Kv.Time().convert(time));
+            return time.equals("never") ? Step.persist(key) : Step.expire(key, new TimeConverter().convert(time));
         } catch (TypeConversionException e) {
-            throw new IOException(e.getMessage() + ", or never", e);
+            throw new IOException(e.getMessage() + ", or 'never'", e);
         }
     }
 
@@ -99,11 +99,12 @@ final class TypedTransaction {
         try {
             return Long.parseLong(typed);
         } catch (NumberFormatException e) {
-            throw new IOException("'" + typed + "' is no whole number of 64 bits", e);
+            throw new IOException("'" + typed + "' is not a 64-bit integer", e);
         }
     }
 
     private static IOException expected(String wrong) {
-        return new IOException(wrong + "; first come conditions (" + CONDITIONS + "), then steps (" + STEPS + ")");
+        return new IOException(
+                wrong + "; write the conditions first (" + CONDITIONS + "), then the steps (" + STEPS + ")");
     }
 }

@@ -30,16 +30,16 @@ final class ValueFile {
         }
         Path path = FileNames.path(name);
         if (Files.isDirectory(path)) {
-            throw new IOException(name + " is a folder");
+            throw new IOException(name + " is a directory");
         }
         try (InputStream in = Files.newInputStream(path)) {
             return value(name, in, takesAnyBytes);
         } catch (NoSuchFileException e) {
-            throw new IOException("there is no file " + name, e);
+            throw new IOException(name + " does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new IOException(name + " can't be read: permission denied", e);
+            throw new IOException(name + " cannot be read: permission denied", e);
         } catch (FileSystemException e) {
-            throw new IOException(name + " can't be read: " + e.getReason(), e);
+            throw new IOException(name + " cannot be read: " + e.getReason(), e);
         }
     }
 
@@ -48,11 +48,11 @@ final class ValueFile {
         try {
             bytes = in.readNBytes(Limits.VALUE_BYTES_MAX_HIGHEST + 1);
         } catch (IOException e) {
-            throw new IOException(name + " can't be read: " + e.getMessage(), e);
+            throw new IOException(name + " cannot be read: " + e.getMessage(), e);
         }
         if (bytes.length > Limits.VALUE_BYTES_MAX_HIGHEST) {
-            throw new IOException(name + " holds more than " + Limits.VALUE_BYTES_MAX_HIGHEST
-                    + " bytes, the most that nodes can be set to take as a value");
+            throw new IOException(name + " is larger than " + Limits.VALUE_BYTES_MAX_HIGHEST
+                    + " bytes, the largest value that nodes can be configured to accept");
         }
         try {
             return takesAnyBytes ? bytes : TypedText.decode(name, bytes).getBytes(StandardCharsets.UTF_8);

@@ -8,44 +8,49 @@ import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code kv watch}. */
 @Command(
         name = "watch",
-        description =
-                "Prints changes as they happen, a line for each: SET, key and value, or DEL and key, with tabs between.",
-        footer =
-                "%nIf no log reaches back far enough, it prints RESYNC, all keys that there are, and SYNCED. Escapes are as with scan.")
-final class WatchCommand implements Callable<Integer> {
-    @ParentCommand
-    private Kv kv;
-
+        description = {
+            "Print changes to keys as they happen.",
+            "Each line is SET, key and value, or DEL and key, separated by tabs and escaped as in scan. If the log no"
+                    + " longer has the missed changes, kv prints RESYNC, all current keys, and SYNCED."
+        },
+        footerHeading = Subcommand.EXAMPLES,
+        footer = {"  kv watch user/", "  kv watch user/ --list -o json", "  kv watch --key ready --changes 1"})
+final class WatchCommand extends Subcommand {
     @Mixin
     private RangeOptions keys;
 
     @Mixin
     private Spelling spelling;
 
-    @Option(names = "--list", description = "Begin with the keys that there are.")
+    @Option(names = "--list", description = "Print the current keys first.")
     private boolean lists;
 
-    @Option(names = "--from", paramLabel = "PLACE", description = "Go on behind a place that -o json has told.")
+    @Option(
+            names = "--from",
+            paramLabel = "POSITION",
+            description = "Resume after this position (the place field of -o json).")
     private String place;
 
     @Option(
             names = "--progress",
-            description = "Print PROGRESS and a place at the start, and when only other keys have changed.")
+            description = "Print PROGRESS and the position at the start, and whenever only other keys have changed.")
     private boolean tellsProgress;
 
-    @Option(names = "--changes", paramLabel = "N", description = "End once so many were printed, or more.")
+    @Option(names = "--changes", paramLabel = "N", description = "Exit after at least N changes have been printed.")
     private Long changesMin;
 
-    @Option(names = "--for", paramLabel = "TIME", converter = Kv.Time.class, description = "End after about that time.")
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Exit after about this time.")
     private Duration duration;
 
     @Override
@@ -56,7 +61,7 @@ final class WatchCommand implements Callable<Integer> {
         // A position or a cluster that is wrong from the start is not waited for.
         boolean wasAnswered = false;
         boolean isOver = false;
-        while (!isOver && kv.out().failure().isEmpty()) {
+        while (!isOver && kv.out().isWritable()) {
             try {
                 WatchPosition before = watch.position();
                 Changes changes = watch.next();
@@ -73,7 +78,7 @@ final class WatchCommand implements Callable<Integer> {
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                kv.err().println("kv: the watch goes on once a node answers; " + e.getMessage());
+                kv.printError("the watch will resume when a node responds; " + e.getMessage());
             }
         }
         return Kv.DONE;
@@ -86,13 +91,13 @@ final class WatchCommand implements Callable<Integer> {
 
     private Watch begin() throws IOException {
         if (lists && place != null) {
-            throw new IOException("--list and --from exclude each other");
+            throw new IOException("--list cannot be combined with --from");
         }
         if (changesMin != null && changesMin < 1) {
             throw new IOException("--changes is " + changesMin + "; it must be at least 1");
         }
         if (kv.isInShell() && changesMin == null && duration == null) {
-            throw new IOException("in the shell a watch needs an end: --for TIME or --changes N");
+            throw new IOException("in the shell, watch requires --for TIME or --changes N");
         }
         KeyRange range = keys.range(spelling);
         if (place == null) {
@@ -126,7 +131,7 @@ final class WatchCommand implements Callable<Integer> {
         if (kv.format() == Kv.Format.JSON) {
             Answers.printJson(kv.out(), json -> {
                 json.writeStringField("type", entry.isDeleted() ? "DELETE" : "SET");
-                spelling.write(json, entry, true);
+                answers(spelling).write(json, entry, true);
                 json.writeStringField("place", after.toString());
             });
         } else if (entry.isDeleted()) {

@@ -72,7 +72,7 @@ final class Words {
 
     private void readEscaped(char open, boolean keepsQuotes) {
         if (at + 1 == line.length()) {
-            throw new IllegalArgumentException("nothing follows the last backslash; write \\\\ for one");
+            throw new IllegalArgumentException("the line ends with a backslash; write \\\\ for a literal backslash");
         }
         char next = line.charAt(++at);
         // Between double quotes a backslash is one unless it protects something.

@@ -1,5 +1,5 @@
 /**
- * The {@code kv} command, a thin layer over the SDK: one command a run, or a shell. Exit codes: 0 done, 1 refused or bad
- * usage, 2 certainly not done, 3 outcome unknown.
+ * The {@code kv} command, a thin layer over the SDK. {@code Kv} parses the global options, {@code Commands} lists the subcommands, and
+ * {@code docs/kv.md} is the manual.
  */
 package io.tenure.cli;

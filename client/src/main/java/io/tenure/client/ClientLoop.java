@@ -39,8 +39,6 @@ import org.slf4j.LoggerFactory;
 final class ClientLoop implements ClientLink.Listener {
     private static final String CLOSED = "the client was closed";
 
-    private static final Logger log = LoggerFactory.getLogger(ClientLoop.class);
-
     /** What a client has learned about its cluster. */
     private record KnownCluster(String id, List<String> addresses) {}
 
@@ -94,6 +92,11 @@ final class ClientLoop implements ClientLink.Listener {
         thread.join(this);
     }
 
+    /** Not a static field, because initializing SLF4J slows the start of a process that never logs, such as kv. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(ClientLoop.class);
+    }
+
     /** For other clients to share. */
     ClientThread thread() {
         return thread;
@@ -129,7 +132,7 @@ final class ClientLoop implements ClientLink.Listener {
                         options.attemptTimeout().toNanos(), options.timeout().toNanos() / 2);
                 loop.schedule(() -> either.complete(null), longest, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                log.debug("closed meanwhile, which ends the future", e);
+                log().debug("closed meanwhile, which ends the future", e);
             }
         }
         return either;
@@ -214,7 +217,7 @@ final class ClientLoop implements ClientLink.Listener {
             step.run();
         } catch (RuntimeException | Error e) {
             closed = true;
-            log.error("the client failed and ends", e);
+            log().error("the client failed and ends", e);
             List.copyOf(calls.values()).forEach(call -> call.fail("the client failed: " + e, e));
             calls.clear();
             refuseInbox();

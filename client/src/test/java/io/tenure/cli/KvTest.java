@@ -7,10 +7,12 @@ import com.google.protobuf.ByteString;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Placement;
+import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +50,7 @@ class KvTest {
     private final Printed out = new Printed();
     private final StringWriter err = new StringWriter();
     private InputStream in = InputStream.nullInputStream();
+    private Map<String, String> environment = Map.of();
 
     @AfterEach
     void close() {
@@ -62,7 +66,7 @@ class KvTest {
     private int bare(String... args) {
         out.clear();
         err.getBuffer().setLength(0);
-        return Kv.run(in, new CommandOutput(out), new PrintWriter(err, true), args);
+        return Kv.run(environment, in, new CommandOutput(out), new PrintWriter(err, true), args);
     }
 
     @Test
@@ -84,6 +88,85 @@ class KvTest {
         assertThat(kv(words.split(" "))).isEqualTo(1);
         assertThat(err.toString()).containsAnyOf("cannot be combined", "nothing was done");
         assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
+    void theEnvironmentSuppliesTheAddressesUnlessTheOptionDoes() {
+        environment = Map.of("TENURE_CLUSTER", cluster.addresses());
+        assertThat(bare("set", "a", "1")).isZero();
+        in = new ByteArrayInputStream("get a\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(bare("shell")).isZero();
+        assertThat(out).hasToString("1\n");
+
+        environment = Map.of("TENURE_CLUSTER", "nowhere");
+        assertThat(kv("get", "a")).isZero();
+        assertThat(bare("get", "a", "--cluster=" + cluster.addresses())).isZero();
+        assertThat(bare("get", "--help")).isZero();
+    }
+
+    @Test
+    void errorsNameTheEnvironmentVariable() {
+        environment = Map.of("TENURE_CLUSTER", "nowhere");
+        assertThat(bare("get", "a")).isEqualTo(1);
+        assertThat(err.toString()).startsWith("kv: TENURE_CLUSTER is invalid: \"nowhere\" has no port");
+        environment = Map.of("TENURE_CLUSTER", "");
+        assertThat(bare("get", "a")).isEqualTo(1);
+        assertThat(err.toString()).startsWith("kv: TENURE_CLUSTER is empty");
+
+        cluster.leader = -1;
+        environment = Map.of("TENURE_CLUSTER", cluster.addresses());
+        assertThat(bare("get", "a", "--timeout", "100ms")).isEqualTo(2);
+        assertThat(err.toString()).endsWith("(addresses from TENURE_CLUSTER)\n");
+        assertThat(kv("get", "a", "--timeout", "100ms")).isEqualTo(2);
+        assertThat(err.toString()).doesNotContain("TENURE_CLUSTER");
+    }
+
+    @Test
+    void healthNeedsAQuorumReadAndSendsNoWrite() {
+        List<ClientRequest> requests = new CopyOnWriteArrayList<>();
+        cluster.script = (node, request) -> {
+            requests.add(request);
+            return null;
+        };
+        cluster.leader = 1;
+        assertThat(kv("health")).isZero();
+        assertThat(out.toString()).startsWith("healthy: node 1 ");
+        assertThat(kv("health", "-o", "json")).isZero();
+        assertThat(out).hasToString("{\"healthy\":true,\"leader\":1}\n");
+        assertThat(requests)
+                .filteredOn(request -> !request.hasStatus())
+                .isNotEmpty()
+                .allMatch(request -> request.getGet().getMode() == ReadMode.QUORUM);
+
+        cluster.leader = -1;
+        assertThat(kv("health", "--timeout", "200ms", "-o", "json")).isEqualTo(2);
+        assertThat(out.toString()).startsWith("{\"healthy\":false,\"error\":\"not done: ");
+        assertThat(err.toString()).startsWith("kv: the cluster is unhealthy: ");
+    }
+
+    @Test
+    void requireFailsOnAnAbsentKeyButNotOnAnEmptyValue() {
+        assertThat(kv("set", "empty", "")).isZero();
+        assertThat(kv("get", "--require", "empty")).isZero();
+        assertThat(out).hasToString("\n");
+        assertThat(kv("get", "--require", "absent")).isEqualTo(4);
+        assertThat(out).hasToString("");
+        assertThat(err).hasToString("kv: the key 'absent' is absent\n");
+        assertThat(kv("get", "--require", "absent", "-o", "json")).isEqualTo(4);
+        assertThat(out).hasToString("{\"key\":\"absent\",\"found\":false,\"value\":null}\n");
+    }
+
+    @Test
+    void helpListsEveryCommandAndHasExamplesForIt() {
+        assertThat(bare("--help")).isZero();
+        String overview = out.toString();
+        assertThat(overview).contains("\nRead keys:\n  get ", "\nOperate the cluster:\n  health ");
+        assertThat(overview.lines()).allMatch(line -> line.length() <= 80);
+        for (String command : Commands.names()) {
+            assertThat(overview).contains("\n  " + command + "  ");
+            assertThat(bare(command, "--help")).isZero();
+            assertThat(out.toString()).startsWith("Usage: kv " + command).contains("\nExamples:\n  kv " + command);
+        }
     }
 
     @Test
@@ -157,7 +240,7 @@ class KvTest {
     @Test
     void slowTellsWhereTheTimeWentAtEachNode() {
         assertThat(kv("slow")).isZero();
-        assertThat(out).hasToString("no node that has answered tells of a write since its start\n");
+        assertThat(out).hasToString("the responding nodes have recorded no writes since they started\n");
         SlowWrite.Builder told =
                 SlowWrite.newBuilder().setAgeMillis(61_500).setQueueMicros(20).setApplyMicros(300);
         cluster.slowWrites.put(
@@ -187,14 +270,14 @@ class KvTest {
         cluster.kill(2);
         assertThat(kv("--timeout", "1s", "slow")).isZero();
         assertThat(err.toString())
-                .startsWith("kv: the writes of node 2 are missing here: ")
+                .startsWith("kv: the writes of node 2 are missing from this list: ")
                 .hasLineCount(1);
     }
 
     @Test
     void placementTellsWhatClientsWouldWaitFor() {
         assertThat(kv("placement")).isEqualTo(2);
-        assertThat(err).hasToString("kv: not done: no leader has answered that knows the distances\n");
+        assertThat(err).hasToString("kv: not done: no leader responded with latency measurements\n");
         cluster.leader = 1;
         cluster.placement = Placement.newBuilder()
                 .setReads(300)
@@ -207,9 +290,9 @@ class KvTest {
         assertThat(out).hasToString("""
                 NODE  REGION        READ MS  P99    WRITE MS  P99    RANK
                 0     us-east1      93.0     100.0  126.0     133.0  2     fastest
-                1     europe-west1  83.0     155.0  176.0     248.0  0     leads
-                2     -             -        -      -         -      0     can't take over now
-                by 300 reads and 100 writes of late
+                1     europe-west1  83.0     155.0  176.0     248.0  0     leader
+                2     -             -        -      -         -      0     cannot become leader now
+                based on 300 recent reads and 100 recent writes
                 """);
         assertThat(kv("placement", "-o", "json")).isZero();
         assertThat(out.toString())
@@ -293,26 +376,33 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: say what to do: set, get, delete, add, mset, mget, txn, scan, watch, expire, ttl, delete-prefix, status, slow, placement, transfer, shell or help",
+                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, health, status, slow, placement, transfer, shell, help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",
-                "help put|kv: there is no command 'put'",
-                "set a|kv: a VALUE is missing, or --file FILE",
-                "set a 1 --file f|kv: VALUE and --file FILE exclude each other",
-                "set a 1 2|kv: '2' is one word too many; quote text that holds spaces",
-                "set a --flag|kv: unknown option '--flag'; what begins with a dash and is text goes after --, as in: kv set -- KEY VALUE",
-                "set a -Xmx1g|kv: unknown option '-Xmx1g'; what begins with a dash and is text goes after --, as in: kv set -- KEY VALUE",
-                "get --flag|kv: unknown option '--flag'; what begins with a dash and is text goes after --, as in: kv get -- KEY",
+                "help put|kv: unknown command 'put'",
+                "set a|kv: either VALUE or --file FILE is required",
+                "set a 1 --file f|kv: VALUE cannot be combined with --file",
+                "set a 1 2|kv: unexpected argument '2'; quote text that contains spaces",
+                "set a --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
+                "set a -Xmx1g|kv: unknown option '-Xmx1g'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
+                "get --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv get -- KEY",
+                "lock k|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
+                "lock k --|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
+                "lock k ls -o json|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
+                "lock k ls -- x|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
+                "lock k ls -l|kv: unknown option '-l'; put -- before arguments that begin with a dash, as in: kv lock KEY -- COMMAND",
+                "lock --ttl 999ms k -- ls|kv: --ttl must be between 1s and 1d",
+                "sett get|kv: unknown command 'sett'; did you mean 'set'?",
                 "get|kv: Missing required parameter: 'KEY'",
                 "get a --read dirty|kv: Invalid value for option '--read': expected one of [LEASE, QUORUM, FOLLOWER, SESSION, BOUNDED]"
                         + " (case-insensitive) but was 'dirty'",
                 "set a 1 --raw|kv: --raw applies only to --file FILE; to type a value of any bytes, use --hex",
                 "-V set a 1|kv: --version cannot be combined with a command; nothing was done",
-                "get a --since 5|kv: --since is an index of the log, and goes with --read session",
+                "get a --since 5|kv: --since requires --read session and a log index of 0 or more",
                 "get a -o xml|kv: Invalid value for option '--output': expected one of [TEXT, JSON]"
                         + " (case-insensitive) but was 'xml'",
-                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is no time; write a whole number of up to 8 digits and one of ms, s, m, h, d: 500ms, 5s",
+                "get a --timeout 5|kv: Invalid value for option '--timeout': '5' is not a duration; use an integer of up to 8 digits and a unit (ms, s, m, h or d), such as 5s",
                 "get a --timeout 0s|kv: timeout is 0 ms; it must be 1 ms to 1 day",
                 "get a --cluster nowhere|kv: \"nowhere\" has no port; write host:port",
                 "get a --cluster h:1,|kv: \"\" has no port; write host:port",
@@ -363,12 +453,12 @@ class KvTest {
         assertThat(kv("set", "a", "--file", file.toString())).isEqualTo(1);
         assertThat(err).hasToString("kv: " + file + " is not UTF-8 from byte 2 on\n");
         assertThat(kv("set", "a", "--file", folder.toString())).isEqualTo(1);
-        assertThat(err).hasToString("kv: " + folder + " is a folder\n");
+        assertThat(err).hasToString("kv: " + folder + " is a directory\n");
         assertThat(kv("set", "a", "--file", folder + "/none")).isEqualTo(1);
-        assertThat(err).hasToString("kv: there is no file " + folder + "/none\n");
+        assertThat(err).hasToString("kv: " + folder + "/none does not exist\n");
         in = new ByteArrayInputStream(new byte[(8 << 20) + 1]);
         assertThat(kv("set", "a", "--file", "-")).isEqualTo(1);
-        assertThat(err.toString()).startsWith("kv: standard input holds more than 8388608 bytes");
+        assertThat(err.toString()).startsWith("kv: standard input is larger than 8388608 bytes");
         assertThat(kv("get", "a")).isZero();
         assertThat(out).hasToString("in\n");
     }
@@ -387,7 +477,7 @@ class KvTest {
         };
         assertThat(Kv.run(in, new CommandOutput(full), new PrintWriter(err, true), all))
                 .isEqualTo(code);
-        assertThat(err.toString()).startsWith("kv: ").endsWith("the answer could not be printed: no space\n");
+        assertThat(err.toString()).startsWith("kv: ").endsWith("the output could not be written: no space\n");
     }
 
     @Test
@@ -400,7 +490,7 @@ class KvTest {
         assertThat(out.toString()).startsWith("Usage: kv ").contains("placement");
         // Text that a script passed on may look like that: nobody is to believe that it was written.
         assertThat(bare("set", "a", "-h")).isEqualTo(1);
-        assertThat(err.toString()).startsWith("kv: nothing was done, as one of these words asks for help");
+        assertThat(err.toString()).startsWith("kv: nothing was done, because an argument is a help option");
         assertThat(out.toString()).isEmpty();
     }
 
@@ -460,7 +550,7 @@ class KvTest {
                 .setFailedKey(KeyVersion.newBuilder().setRevision(7).setValue(ByteString.copyFromUtf8("sam"))));
         assertThat(kv("set", "lock", "drake", "--if-absent")).isEqualTo(4);
         assertThat(out).hasToString("");
-        assertThat(err).hasToString("kv: did not hold: 'lock' has revision 7 and value 'sam'\n");
+        assertThat(err).hasToString("kv: condition failed: 'lock' has revision 7 and value 'sam'\n");
         assertThat(kv("delete", "--hex", "ff", "--if-value", "00", "-o", "json"))
                 .isEqualTo(4);
         assertThat(out.toString())
@@ -470,13 +560,13 @@ class KvTest {
 
     @ParameterizedTest
     @CsvSource({
-        "add n 1.5, no whole number",
+        "add n 1.5, not a 64-bit integer",
         "mset a 1 b, is missing",
-        "txn set a, too early",
-        "txn put a 1, no step",
+        "txn set a, an argument is missing",
+        "txn put a 1, not a condition or a step",
         "txn get a if-absent b, follows a step",
         "delete --hex f, not hex",
-        "add n --ask 7, no name of a write"
+        "add n --ask 7, not a request ID"
     })
     void wordsThatAreNoWriteAreRefusedBeforeAnythingIsSent(String words, String message) {
         assertThat(kv(words.split(" "))).isEqualTo(1);

@@ -10,8 +10,11 @@ import io.tenure.command.CommandOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +65,7 @@ class ShellTest {
         byte[] script = Arrays.copyOf("set a 1\n".getBytes(StandardCharsets.UTF_8), Shell.LINE_BYTES_MAX + 100);
         assertThat(run(script)).isEqualTo(1);
         assertThat(printed()).containsExactly("OK");
-        assertThat(err).hasToString("kv: the input failed: line 2 is longer than 16916480 bytes\n");
+        assertThat(err).hasToString("kv: cannot read the input: line 2 is longer than 16916480 bytes\n");
     }
 
     @Test
@@ -103,7 +106,20 @@ class ShellTest {
                         "kv: unknown command '-h'; try help",
                         "kv: Missing required parameter: 'KEY'",
                         "Try 'kv get --help'.",
-                        "kv: the shell reads commands from standard input; name a file");
+                        "kv: the shell reads commands from standard input, so --file needs a file name");
+    }
+
+    @Test
+    void aScriptThatIsCutShortByAClosedPipeDoesNotReportSuccess() throws IOException {
+        Pipe pipe = Pipe.open();
+        pipe.source().close();
+        try (CommandOutput closed = new CommandOutput(Channels.newOutputStream(pipe.sink()))) {
+            InputStream script = new ByteArrayInputStream("set a 1\nset b 2\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(Kv.run(script, closed, new PrintWriter(err, true), "--cluster", cluster.addresses(), "shell"))
+                    .isEqualTo(2);
+        }
+        assertThat(cluster.log).containsExactly("a=1");
+        assertThat(err).hasToString("kv: the output was closed, so the remaining commands were not run\n");
     }
 
     @Test

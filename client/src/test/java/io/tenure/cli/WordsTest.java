@@ -43,6 +43,6 @@ class WordsTest {
         assertThatThrownBy(() -> Words.of("set a \"b")).hasMessage("a closing \" is missing");
         assertThatThrownBy(() -> Words.of("set a it's")).hasMessage("a closing ' is missing");
         assertThatThrownBy(() -> Words.of("set a b\\"))
-                .hasMessage("nothing follows the last backslash; write \\\\ for one");
+                .hasMessage("the line ends with a backslash; write \\\\ for a literal backslash");
     }
 }

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What a command prints, in UTF-8. Unlike any other print writer it remembers why something did not arrive. */
+/** What a command prints, in UTF-8. Unlike other print writers, it remembers why a write failed. */
 public final class CommandOutput extends PrintWriter {
     private final Watched stream;
 
@@ -26,10 +28,32 @@ public final class CommandOutput extends PrintWriter {
         return new PrintStream(stream, true, StandardCharsets.UTF_8);
     }
 
-    /** Why something that was printed did not arrive, once all of it has been sent. */
+    /**
+     * Flushes, and returns why output was lost, for example to a full disk. A pipe whose reader has exited, as in {@code kv scan | head},
+     * is not a failure.
+     */
     public Optional<IOException> failure() {
+        return isWritable() || isBrokenPipe(stream.failure) ? Optional.empty() : Optional.of(stream.failure);
+    }
+
+    /** Flushes, and returns false once any write has failed, a broken pipe included. A command should then stop printing. */
+    public boolean isWritable() {
         flush();
-        return Optional.ofNullable(stream.failure);
+        return stream.failure == null;
+    }
+
+    /** Java has no error codes and the message depends on the locale, so this breaks a pipe of its own and compares the messages. */
+    private static boolean isBrokenPipe(IOException failure) {
+        try {
+            Pipe pipe = Pipe.open();
+            pipe.source().close();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                sink.write(ByteBuffer.allocate(1));
+            }
+            return false;
+        } catch (IOException brokenPipe) {
+            return brokenPipe.getMessage() != null && brokenPipe.getMessage().equals(failure.getMessage());
+        }
     }
 
     /** Keeps the first failure, which those who print never see. */

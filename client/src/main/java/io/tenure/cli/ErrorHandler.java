@@ -7,48 +7,62 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What is told to somebody who did not get what they asked for, and the exit code that goes with it. */
-final class Complaints {
-    private static final String END_OF_OPTIONS = "what begins with a dash and is text goes after --, as in: kv ";
+/** Prints the error message of a failed command, and returns its exit code. */
+final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
+    private static final String END_OF_OPTIONS = "put -- before arguments that begin with a dash, as in: kv ";
 
-    private Complaints() {}
+    private final Connection connection;
 
-    /** A command ran and failed. */
-    static int failed(Exception failure, CommandLine line, ParseResult parsed) throws Exception {
-        String advice = failure instanceof OutcomeUnknownException unknown
-                ? unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("")
-                : "";
-        line.getErr().println("kv: " + failure.getMessage() + advice);
-        if (failure instanceof OutcomeUnknownException) {
+    ErrorHandler(Connection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public int handleExecutionException(Exception failure, CommandLine line, ParseResult parsed) throws Exception {
+        String message = "kv: " + failure.getMessage();
+        if (failure instanceof OutcomeUnknownException unknown) {
+            String advice =
+                    unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("");
+            line.getErr().println(message + connection.origin() + advice);
             return Kv.UNKNOWN;
         }
         if (failure instanceof NotDoneException) {
+            line.getErr().println(message + connection.origin());
             return Kv.NOT_DONE;
         }
         if (failure instanceof InvalidRequestException || failure instanceof IOException) {
+            line.getErr().println(message);
             return Kv.REFUSED;
         }
         throw failure;
     }
 
-    /** What was typed means nothing. */
-    static int misused(ParameterException wrong, String... args) {
+    @Override
+    public int handleParseException(ParameterException wrong, String[] args) {
         CommandLine line = wrong.getCommandLine();
+        if (line.getParent() != null
+                && !line.getParent().getUnmatchedArguments().isEmpty()) {
+            // In "kv sett get", the mistake is the first word, not the key that get lacks.
+            CommandLine root = line.getParent();
+            return handleParseException(new UnmatchedArgumentException(root, root.getUnmatchedArguments()), args);
+        }
         PrintWriter err = line.getErr();
         err.println("kv: " + message(wrong, line));
         err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         return Kv.REFUSED;
     }
 
-    /** Help was asked for beside a key or a value. */
-    static int helpBesideText(CommandLine line) {
+    /** Reports that a help option was given together with a key or a value. */
+    static int helpWithArguments(CommandLine line) {
         PrintWriter err = line.getErr();
-        err.println("kv: nothing was done, as one of these words asks for help; " + END_OF_OPTIONS + usage(line));
+        err.println("kv: nothing was done, because an argument is a help option; " + END_OF_OPTIONS + usage(line));
         line.usage(err);
         return Kv.REFUSED;
     }
@@ -66,7 +80,7 @@ final class Complaints {
             return "unknown option '" + first + "'" + (isRoot ? "" : "; " + END_OF_OPTIONS + usage(line));
         }
         if (!isRoot) {
-            return "'" + first + "' is one word too many; quote text that holds spaces";
+            return "unexpected argument '" + first + "'; quote text that contains spaces";
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
@@ -74,8 +88,11 @@ final class Complaints {
                 + (similar.isEmpty() ? "" : "; did you mean '" + similar.get(0) + "'?");
     }
 
-    /** The command with its words, none of which can be an option. */
+    /** The command's syntax with {@code --}, after which no argument is read as an option. */
     private static String usage(CommandLine line) {
+        if (line.getCommand() instanceof LockCommand) {
+            return "lock KEY -- COMMAND";
+        }
         StringBuilder usage = new StringBuilder(line.getCommandName()).append(" --");
         line.getCommandSpec()
                 .positionalParameters()

@@ -1,0 +1,132 @@
+package io.tenure.cli;
+
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.TransferResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands that inspect or operate the cluster. */
+final class ClusterCommands {
+    private ClusterCommands() {}
+
+    @Command(
+            name = "health",
+            description = {
+                "Check that the cluster can serve a linearizable read.",
+                "The exit code is 0 if a leader confirms the read with a majority within the timeout, and 2 otherwise."
+                        + " The check writes nothing."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
+    static final class Health extends Subcommand {
+        /** Under the prefix that is reserved for Tenure, and never written. */
+        private static final String KEY = "__tenure/health";
+
+        @Override
+        public Integer call() {
+            try {
+                // A lease read would still succeed for a while after the leader has lost its majority.
+                int leader =
+                        kv.client().read(KEY, ReadOptions.of(ReadMode.QUORUM)).node();
+                Answers.printHealthy(kv.out(), kv.format(), leader);
+                return Kv.DONE;
+            } catch (NotDoneException e) {
+                if (kv.format() == Kv.Format.JSON) {
+                    Answers.printUnhealthyAsJson(kv.out(), e.getMessage());
+                }
+                kv.printError("the cluster is unhealthy: " + e.getMessage());
+                return Kv.NOT_DONE;
+            }
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show the role, term and log position of each node.",
+                "The exit code is 0 if at least one node responds. To test whether the cluster can serve requests, use"
+                        + " 'kv health'."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv status", "  kv status -o json"})
+    static final class Status extends Subcommand {
+        @Override
+        public Integer call() {
+            if (Answers.printStatus(kv.out(), kv.format(), kv.client().status())) {
+                return Kv.DONE;
+            }
+            kv.printError("no node responded");
+            return Kv.NOT_DONE;
+        }
+    }
+
+    @Command(
+            name = "slow",
+            description = {
+                "Show the slowest recent writes and where they spent time.",
+                "Times are in milliseconds, measured on the node that was the leader."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = "  kv slow")
+    static final class Slow extends Subcommand {
+        @Override
+        public Integer call() {
+            // Both requests run in parallel, because an unresponsive node costs each of them the whole timeout.
+            CompletableFuture<List<String>> missing = kv.client().statusAsync().handle(SlowTable::missing);
+            SlowTable.print(kv.out(), kv.format(), kv.client().slowWrites());
+            missing.join().forEach(kv.err()::println);
+            return Kv.DONE;
+        }
+    }
+
+    @Command(
+            name = "placement",
+            description = {
+                "Estimate the clients' latency with each node as leader.",
+                "The estimates cover network latency only, from round-trip times that the leader has collected."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = "  kv placement")
+    static final class Placement extends Subcommand {
+        @Override
+        public Integer call() {
+            ClusterStatus status = kv.client().status();
+            if (status.placement().isEmpty()) {
+                kv.printError("not done: no leader responded with latency measurements");
+                return Kv.NOT_DONE;
+            }
+            PlacementTable.print(kv.out(), kv.format(), status);
+            return Kv.DONE;
+        }
+    }
+
+    @Command(
+            name = "transfer",
+            description = {
+                "Transfer leadership to another node.",
+                "Other clients wait for a few round trips and see no error."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv transfer", "  kv transfer 2"})
+    static final class Transfer extends Subcommand {
+        @Parameters(
+                paramLabel = "NODE",
+                arity = "0..1",
+                description = "ID of the new leader (default: the most up-to-date follower).")
+        private Integer node;
+
+        @Override
+        public Integer call() {
+            TransferResult result =
+                    node == null ? kv.client().transfer() : kv.client().transfer(node);
+            kv.recordWrite(true);
+            Answers.printTransfer(kv.out(), kv.format(), result);
+            return Kv.DONE;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.tenure.cli;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import java.time.Duration;
+
+/** Chooses the cluster's addresses, and keeps the client from one line of a shell to the next. */
+final class Connection implements AutoCloseable {
+    static final String VARIABLE = "TENURE_CLUSTER";
+    static final String LOCAL_ADDRESSES = "127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202";
+
+    /** The value of the environment variable; null if it is not set. */
+    private final String variable;
+
+    private boolean usesVariable;
+    private TenureClient client;
+
+    Connection(String variable) {
+        this.variable = variable;
+    }
+
+    /**
+     * Returns a client with these options. A new client for the same addresses continues the session of the previous one.
+     *
+     * @param option the value of {@code --cluster}, or null
+     * @throws IllegalArgumentException if the addresses or the timeout are invalid
+     */
+    TenureClient client(String option, Duration timeout) {
+        // Loading the native transport takes longer than it can save in one command.
+        ClientOptions wanted = addresses(option).withTimeout(timeout).withNativeTransport(false);
+        if (client == null) {
+            client = TenureClient.connect(wanted);
+        } else if (!wanted.equals(client.options())) {
+            long seen = client.options().addresses().equals(wanted.addresses()) ? client.sessionIndex() : 0;
+            client.close();
+            client = TenureClient.connect(wanted);
+            client.continueSession(seen);
+        }
+        return client;
+    }
+
+    private ClientOptions addresses(String option) {
+        usesVariable = option == null && variable != null;
+        if (!usesVariable) {
+            return ClientOptions.of(option == null ? LOCAL_ADDRESSES : option);
+        }
+        if (variable.isBlank()) {
+            // A script that failed to fill it in must not write to whichever cluster runs on this machine.
+            throw new IllegalArgumentException(VARIABLE + " is empty; set it to host:port,host:port or unset it");
+        }
+        try {
+            return ClientOptions.of(variable);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(VARIABLE + " is invalid: " + e.getMessage(), e);
+        }
+    }
+
+    /** A suffix for errors, because the user may not know that the variable is set. It is empty if the variable was not used. */
+    String origin() {
+        return usesVariable ? " (addresses from " + VARIABLE + ")" : "";
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+        }
+    }
+}

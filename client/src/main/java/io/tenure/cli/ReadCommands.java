@@ -1,0 +1,78 @@
+package io.tenure.cli;
+
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.Step;
+import io.tenure.client.StepResult;
+import io.tenure.client.Transaction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv mget} and {@code kv ttl}. */
+final class ReadCommands {
+    private ReadCommands() {}
+
+    @Command(
+            name = "mget",
+            description = {
+                "Print the values of up to 1000 keys, read atomically.",
+                "Each value is one line, which is empty for an absent key. A value that contains control characters is"
+                        + " escaped as in scan."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv mget host port", "  kv mget host port -o json"})
+    static final class GetMany extends Subcommand {
+        @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys to read.")
+        private List<String> keys;
+
+        @Option(names = "--read", paramLabel = READ_MODES, description = "Read mode; see 'kv help get'.")
+        private ReadMode mode;
+
+        @Mixin
+        private Spelling spelling;
+
+        @Override
+        public Integer call() throws IOException {
+            List<byte[]> bytes = new ArrayList<>();
+            for (String key : keys) {
+                bytes.add(spelling.bytes(key));
+            }
+            ReadOptions options = readOptions(mode, null);
+            answers(spelling).print(keys, kv.client().readAllBytes(bytes, options));
+            return Kv.DONE;
+        }
+    }
+
+    @Command(
+            name = "ttl",
+            description = {
+                "Print the remaining TTL of a key in milliseconds.",
+                "It prints -1 if the key never expires, and -2 if the key is absent."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = "  kv ttl session/42")
+    static final class TimeToLive extends Subcommand {
+        @Parameters(paramLabel = "KEY", description = "The key to inspect.")
+        private String key;
+
+        @Mixin
+        private Spelling spelling;
+
+        @Override
+        public Integer call() throws IOException {
+            StepResult found = kv.client()
+                    .execute(Transaction.of(Step.get(spelling.bytes(key))))
+                    .steps()
+                    .get(0);
+            long millis = found.timeToLive().map(Duration::toMillis).orElse(found.revision() == 0 ? -2L : -1L);
+            Answers.printNumber(kv.out(), kv.format(), "ttlMillis", millis);
+            return Kv.DONE;
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.tenure.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.KeyRange;
+import io.tenure.client.TenureClient;
+import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
+import io.tenure.client.recipes.KeepAlive;
+import io.tenure.command.CommandOutput;
+import io.tenure.net.FreePorts;
+import io.tenure.node.TenureNode;
+import io.tenure.node.settings.Settings;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv} as shell scripts use it, against a real node: locks, signals, pipes and exit codes. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(OS.LINUX)
+final class ScriptingTest {
+    @TempDir
+    private Path directory;
+
+    private final List<Integer> ports = FreePorts.find(2);
+    private final String address = "127.0.0.1:" + ports.get(1);
+    private final TenureClient client = TenureClient.connect(address);
+    private final List<ProcessHandle> started = new ArrayList<>();
+    private TenureNode node;
+
+    ScriptingTest() throws IOException {}
+
+    @BeforeEach
+    void startNode() throws IOException {
+        node = TenureNode.start(Settings.parse(
+                "node0.yaml",
+                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0) + "', client: '"
+                        + address + "'}]\ndataDir: '" + directory + "'\n"));
+    }
+
+    @AfterEach
+    void stop() {
+        for (ProcessHandle process : started) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void theCommandGetsItsArgumentsStreamsAndTokenAndSetsTheExitCode() throws Exception {
+        Process kv = script("""
+                exec $KV lock k -- sh -c 'echo $TENURE_FENCING_TOKEN; read line; printf "[%s]" "$line" "$@" >&2; exit 7' \\
+                  sh -- --help -o '' 'a  b' '@file' '${HOME}' '"q"' '\\n%s' "$(printf '\\303\\251\\n.')"
+                """);
+        BufferedReader output = output(kv);
+        long token = Long.parseLong(output.readLine());
+        assertThat(client.getAll(List.of("k")).get(0).revision()).isEqualTo(token);
+        assertThat(client.get("k").orElseThrow()).contains("pid " + kv.pid());
+        kv.getOutputStream().write("input\n".getBytes(StandardCharsets.UTF_8));
+        kv.getOutputStream().close();
+        assertThat(output.lines())
+                .containsExactly("[input][--][--help][-o][][a  b][@file][${HOME}][\"q\"][\\n%s][\u00e9", ".]");
+        assertThat(kv.waitFor()).isEqualTo(7);
+        assertThat(client.count(KeyRange.all())).isZero();
+    }
+
+    @Test
+    void aCommandThatCannotStartLeavesNoLock() {
+        assertThat(kv("lock", "k", "--", "no-such-program"))
+                .isEqualTo("1 kv: cannot run 'no-such-program': command not found in PATH\n");
+        assertThat(kv("lock", "k", "--", directory.toString())).endsWith("it is not an executable file\n");
+        // An argument that is too long fails only after the lock has been acquired.
+        assertThat(kv("lock", "k", "--", "true", "x".repeat(4 << 20))).startsWith("1 kv: cannot run 'true': ");
+        assertThat(client.count(KeyRange.all())).isZero();
+    }
+
+    @Test
+    void theCommandDoesNotRunWithoutTheLock() throws Exception {
+        String marker = directory.resolve("ran").toString();
+        try (KeepAlive keepAlive = new KeepAlive(client, Duration.ofMinutes(5));
+                HeldKey held =
+                        new FencedLock(keepAlive, "-k", "test").tryAcquire().orElseThrow()) {
+            String refusal = "kv: the lock '-k' is taken, so the command was not run\n";
+            assertThat(kv("lock", "--wait", "0", "--", "-k", "--", "touch", marker))
+                    .isEqualTo("4 " + refusal);
+            assertThat(kv("lock", "--wait", "100ms", "--", "-k", "--", "touch", marker))
+                    .isEqualTo("4 kv: waiting for the lock '-k', held by 'test'\n" + refusal);
+            Process waiter = script("exec $KV lock -- -k touch ran");
+            await(() -> client.count(KeyRange.prefix("__tenure/")) == 1);
+            waiter.toHandle().destroy();
+            assertThat(waiter.waitFor()).isEqualTo(143);
+            assertThat(client.count(KeyRange.prefix("__tenure/"))).isZero();
+            assertThat(held.isHeld()).isTrue();
+        }
+        node.close();
+        assertThat(kv("lock", "--timeout", "100ms", "k", "--", "touch", marker)).startsWith("2 kv: ");
+        assertThat(Path.of(marker)).doesNotExist();
+    }
+
+    @Test
+    void onSigtermTheLockIsReleasedOnlyAfterTheCommandHasEnded() throws Exception {
+        Process kv = script("""
+                exec $KV lock --kill-after 5m k -- sh -c 'trap "echo stopping; read line; exit 5" TERM; echo ready; sleep 300 & wait'
+                """);
+        BufferedReader output = output(kv);
+        assertThat(output.readLine()).isEqualTo("ready");
+        await(() -> kv.descendants().count() == 2);
+        kv.toHandle().destroy();
+        assertThat(output.readLine()).isEqualTo("stopping");
+        assertThat(kv("lock", "--wait", "100ms", "k", "--", "true")).startsWith("4 ");
+        kv.getOutputStream().close();
+        assertThat(kv.waitFor()).isEqualTo(5);
+        assertThat(client.get("k")).isEmpty();
+    }
+
+    @Test
+    void aLostLockEndsTheCommandAndItsDescendantsEvenIfTheyIgnoreSigterm() throws Exception {
+        Process kv = script("""
+                exec $KV lock --ttl 3s k -- sh -c 'trap "" TERM; sleep 300 & echo $$ $!; wait'
+                """);
+        BufferedReader output = output(kv);
+        List<ProcessHandle> processes = Stream.of(output.readLine().split(" "))
+                .map(id -> ProcessHandle.of(Long.parseLong(id)).orElseThrow())
+                .toList();
+        started.addAll(processes);
+        client.delete("k");
+        client.set("k", "next holder");
+        assertThat(kv.waitFor()).isEqualTo(3);
+        assertThat(processes).noneMatch(ProcessTree::isRunning);
+        assertThat(output.readLine()).startsWith("kv: the lock 'k' was lost").endsWith("the command was stopped");
+        assertThat(client.get("k")).contains("next holder");
+    }
+
+    @Test
+    void aClosedPipeEndsAWatchQuietlyButAFullDiskIsAnError() throws Exception {
+        client.set("a", "1");
+        Process watch = script("exec $KV watch --list 2> errors");
+        assertThat(output(watch).readLine()).isEqualTo("RESYNC");
+        watch.getInputStream().close();
+        client.set("b", "2");
+        assertThat(watch.waitFor()).isZero();
+        assertThat(directory.resolve("errors")).isEmptyFile();
+
+        Process scan = script("exec $KV scan > /dev/full");
+        assertThat(output(scan).readLine()).startsWith("kv: the output could not be written: ");
+        assertThat(scan.waitFor()).isEqualTo(2);
+    }
+
+    @Test
+    void healthAndRequireWriteNothing() throws IOException {
+        client.set("a", "1");
+        Path log = directory.resolve("logs_node_0/logs.txt");
+        String before = Files.readString(log);
+        assertThat(kv("health")).startsWith("0 healthy");
+        assertThat(kv("get", "--require", "--raw", "a")).isEqualTo("0 1");
+        assertThat(kv("get", "--require", "--hex", "62")).isEqualTo("4 kv: the key '62' is absent\n");
+        assertThat(log).hasContent(before);
+    }
+
+    /** Starts a script in an ASCII locale, as under cron. In it, {@code $KV} runs kv with the node's address in TENURE_CLUSTER. */
+    private Process script(String script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true);
+        builder.environment()
+                .put("PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"));
+        builder.environment().put("LC_ALL", "C");
+        builder.environment().put("TENURE_CLUSTER", address);
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment()
+                .put(
+                        "KV",
+                        "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "
+                                + (Runtime.version().feature() < 23 ? "" : "--sun-misc-unsafe-memory-access=allow ")
+                                + Kv.class.getName() + " --timeout 60s");
+        Process process = builder.start();
+        started.add(process.toHandle());
+        return process;
+    }
+
+    private static BufferedReader output(Process process) {
+        return process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Runs kv in this process, and returns its exit code followed by all that it printed. */
+    private String kv(String... words) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        CommandOutput out = new CommandOutput(printed);
+        String[] all =
+                Stream.concat(Stream.of("--cluster", address), Stream.of(words)).toArray(String[]::new);
+        return Kv.run(InputStream.nullInputStream(), out, out, all) + " " + printed.toString(StandardCharsets.UTF_8);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+        while (!condition.getAsBoolean()) {
+            assertThat(deadlineNanos - System.nanoTime()).as("time left").isPositive();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+    }
+}
