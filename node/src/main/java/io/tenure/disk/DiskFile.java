@@ -29,7 +29,7 @@ public interface DiskFile extends AutoCloseable {
         while (target.hasRemaining()) {
             int read = read(at, target);
             if (read < 0) {
-                throw new EOFException("the file ends at byte " + at + ", shorter than it was");
+                throw new EOFException("the file is shorter than before: it now ends at byte " + at);
             }
             at += read;
         }

@@ -142,7 +142,10 @@ public final class FileDisk implements Disk {
         DiskFile file = new OpenFile(path, channel, closing);
         return new FileWithBadBlocks(file, SystemWords.OF_MACHINE::tellUnreadable, position -> {
             if (unreadable.add(path)) {
-                LOGGER.warn("the disk can't read {} at byte {}: that place counts as damaged", path, position);
+                LOGGER.warn(
+                        "the disk can't read {} at byte {}; the data at that offset is treated as corrupt",
+                        path,
+                        position);
             }
         });
     }
@@ -234,7 +237,8 @@ public final class FileDisk implements Disk {
         try {
             FileLock lock = tryLock(channel);
             if (lock == null) {
-                throw new IOException(folder + " is in use by " + holder(channel) + ": only one node can use a folder");
+                throw new IOException(folder + " is in use by " + holder(channel)
+                        + ": only one node can use a data directory. Stop that process, or set another dataDir");
             }
             channel.truncate(0);
             write(

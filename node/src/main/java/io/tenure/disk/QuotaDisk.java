@@ -61,8 +61,8 @@ public final class QuotaDisk extends ForwardingDisk {
             source.limit(end - (int) lacking);
             super.write(position, source);
             source.limit(end);
-            throw new DiskFullException(
-                    path + ": its folder may hold " + bytesMax + " bytes and no more (limits.dataBytesMax)");
+            throw new DiskFullException(path + ": the data directory has reached its quota of " + bytesMax
+                    + " bytes (limits.dataBytesMax)");
         }
     }
 }

@@ -64,7 +64,7 @@ final class UnnamedFiles {
         try {
             return file.size() >= VERY_LARGE_BYTES;
         } catch (IOException e) {
-            LOGGER.debug("a file of unknown size is let go: {}", e.toString());
+            LOGGER.debug("can't read the size of a deleted file, so its space is freed at once: {}", e.toString());
             return false;
         }
     }
@@ -73,7 +73,7 @@ final class UnnamedFiles {
         try {
             return path.toFile().length() < LARGE_BYTES ? null : FileChannel.open(path, StandardOpenOption.READ);
         } catch (IOException | UnsupportedOperationException e) {
-            LOGGER.debug("{} loses its name in one go: {}", path, e.toString());
+            LOGGER.debug("{} is deleted at once instead of gradually: {}", path, e.toString());
             return null;
         }
     }
@@ -97,7 +97,7 @@ final class UnnamedFiles {
         try {
             held.close();
         } catch (IOException e) {
-            LOGGER.warn("what was {} may still take room: {}", path, e.toString());
+            LOGGER.warn("the deleted file {} may still use disk space: {}", path, e.toString());
         }
     }
 }

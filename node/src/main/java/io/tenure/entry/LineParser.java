@@ -126,7 +126,7 @@ public final class LineParser {
             case FORMAT -> {
                 if (parseNextNumber("format") != Format.LATEST) {
                     throw malformed(
-                            operationEnd - 1, "this program knows the switch to format " + Format.LATEST + " only");
+                            operationEnd - 1, "this version supports only the upgrade to format " + Format.LATEST);
                 }
             }
             case NO_OP -> {}
@@ -148,14 +148,14 @@ public final class LineParser {
             parseChangeAt(operationEnd + 1);
         } while (line[operationEnd + 1] > '9');
         if (count == 1) {
-            throw malformed(start, "a single change is written without TXN");
+            throw malformed(start, "a TXN must have more than one change");
         }
     }
 
     private void parseChangeAt(int from) {
         Operation found = operationAt(from);
         if (!found.hasKey()) {
-            throw malformed(from, found.word() + " can't stand in a TXN");
+            throw malformed(from, found.word() + " is not allowed in a TXN");
         }
         parseChange(found, from, false);
     }
@@ -173,7 +173,7 @@ public final class LineParser {
             operationEnd += Operation.UNTIL.length();
             deadlineMillis = parseNextNumber("deadline");
             if (deadlineMillis == 0) {
-                throw malformed(valueEnd + 1, "UNTIL 0 is not written");
+                throw malformed(valueEnd + 1, "UNTIL 0 is not allowed");
             }
         }
     }
@@ -337,7 +337,7 @@ public final class LineParser {
         isDecoded = true;
         parseField(from, to, true, "text");
         if (format != Format.FIRST) {
-            throw malformed(from, "bytes that are no text");
+            throw malformed(from, "bytes that are not text");
         }
         return new String(decoder.bytes(), 0, decoder.size(), StandardCharsets.UTF_8);
     }
@@ -375,7 +375,7 @@ public final class LineParser {
         if (stop == from || !endsField(stop, end, isLast)) {
             int fieldEnd = isLast ? end : endOfField(from, end, name);
             throw from == fieldEnd
-                    ? malformed(from, "empty " + name + ": it is written \\e")
+                    ? malformed(from, "the " + name + " is empty; an empty string must be written as \\e")
                     : problemAt(stop, fieldEnd, name);
         }
         format = decoder.isBinary() ? Format.LATEST : format;
@@ -405,22 +405,22 @@ public final class LineParser {
                 at,
                 codePoint == LineFormat.INVALID
                         ? "not well-formed UTF-8"
-                        : String.format("U+%04X stands unescaped in the %s", codePoint, name));
+                        : String.format("U+%04X must be escaped in the %s", codePoint, name));
     }
 
     private String problemWithEscape(int at, int to) {
         return switch (line[at + 1]) {
-            case 'e' -> "\\e, the empty string, stands alone";
+            case 'e' -> "\\e, the empty string, must be the whole field";
             case 'u' -> {
                 int codePoint = LineFormat.hex(line, at + 2, 4, to);
                 yield codePoint == LineFormat.INVALID
                         ? "\\u needs four lower-case hex digits"
-                        : String.format("U+%04X is not written as \\u", codePoint);
+                        : String.format("U+%04X must not be escaped with \\u", codePoint);
             }
             case 'x' ->
                 LineFormat.hex(line, at + 2, 2, to) == LineFormat.INVALID
                         ? "\\x needs two lower-case hex digits"
-                        : "well-formed UTF-8 is not written as \\x";
+                        : "well-formed UTF-8 must not be escaped with \\x";
             default -> "unknown escape";
         };
     }

@@ -28,8 +28,9 @@ public final class DamagedException extends JournalException {
         String where =
                 file + (line > 0 ? ", line " + line : "") + (entryIndex > 0 ? " (entry " + entryIndex + ")" : "");
         return new DamagedException(
-                "Damaged: " + where + ": " + problem
-                        + ". It was safely on disk, so it is neither served nor cut, and must come from a peer",
+                "Corrupt data: " + where + ": " + problem
+                        + ". The entry had been synced to disk, so it is neither served"
+                        + " nor truncated, and must be fetched from a peer",
                 where);
     }
 

@@ -38,7 +38,10 @@ public final class FormatsFile {
             throw JournalException.unusable(file.folder(), e);
         }
         if (text == null) {
-            LOGGER.warn("Damaged: {}: it is made anew as peers connect. The disk may be failing", file.path());
+            LOGGER.warn(
+                    "Corrupt data: {}. The node rebuilds the file as its peers"
+                            + " connect. Check the disk, which may be failing",
+                    file.path());
             return noted;
         }
         noted = new TreeMap<>();

@@ -9,8 +9,9 @@ import java.io.IOException;
 public class JournalException extends RuntimeException {
     /** Advice for damage that the node can't mend itself. Messages about damage that it may mend go without. */
     public static final String WAY_OUT =
-            "Way out: put an intact copy of the damaged file back. If there is none, and all other members are well, let the node"
-                    + " come back as an empty one, which votes only after it has caught up: node.jar rejoin";
+            "To recover: restore an intact copy of the corrupt file. If there is none and all"
+                    + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
+                    + " node. It comes back empty, and votes only after it has caught up";
 
     private static final long serialVersionUID = 1L;
 
@@ -26,7 +27,7 @@ public class JournalException extends RuntimeException {
     /** The folder is another node's. */
     public static JournalException foreign(String folder, Identity owner, Identity identity) {
         return new JournalException(folder + " belongs to " + owner.plain() + ", not to " + identity
-                + ". Set nodeId and clusterId to that, or dataDir to another folder");
+                + ". Correct nodeId and clusterId in the settings, or set dataDir to another directory");
     }
 
     /** The disk refused. */

@@ -50,7 +50,7 @@ final class LineReader {
                 return Found.LINE;
             }
             if (limitPosition == size) {
-                return at == start ? Found.END : broken("the line has no end");
+                return at == start ? Found.END : broken("the line is incomplete");
             }
             if (at - start > LineFormat.LINE_BYTES_MAX) {
                 return broken("the line is longer than " + LineFormat.LINE_BYTES_MAX + " bytes");

@@ -142,7 +142,7 @@ public final class MembersFile {
                     && metadata.peers().isEmpty()
                     && metadata.hardState().equals(HardState.INITIAL);
         } catch (DamagedException e) {
-            LOGGER.debug("no word of members: {}", e.getMessage());
+            LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
             return false;
         }
     }
@@ -162,7 +162,7 @@ public final class MembersFile {
         try {
             metadata = new MetadataFiles(disk, folder).read();
         } catch (DamagedException e) {
-            LOGGER.debug("no word of members: {}", e.getMessage());
+            LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
             return; // The damage is told where it is mended.
         }
         if (metadata == null || metadata.hardState().rejoining()) {
@@ -173,7 +173,9 @@ public final class MembersFile {
         boolean wasAlone = met.isEmpty() && metadata.committed() > 0 && listed.size() > 1;
         met.add(self);
         if (wasAlone || !listed.containsAll(met)) {
-            String whom = wasAlone ? words(met) + " (it has met no other)" : words(met) + " at least";
+            String whom = wasAlone
+                    ? words(met) + " (this node has never connected to another member)"
+                    : words(met) + " at least";
             throw other(listed, settingsFile, whom, folder + '/' + MetadataFiles.NAME);
         }
     }
@@ -181,10 +183,10 @@ public final class MembersFile {
     private static JournalException other(
             SortedSet<Integer> listed, String settingsFile, String known, String knownFrom) {
         return new JournalException(
-                "The members are " + words(listed) + " by " + settingsFile + ", but " + known + " by "
-                        + knownFrom
-                        + ". With two lists in use there could be two leaders, and writes would be lost, so nothing was started."
-                        + " Way out: the old list in the settings; the members of a cluster can't change yet, their addresses can");
+                "The members are " + words(listed) + " in " + settingsFile + ", but " + known + " according to "
+                        + knownFrom + ". The node did not start, because two different lists could elect two leaders"
+                        + " and lose writes. To recover: restore the old list in the settings. The"
+                        + " addresses of members can change, but members can't be added or removed");
     }
 
     /** Ids as the file has them. */
@@ -200,7 +202,9 @@ public final class MembersFile {
         }
         String text = file.read();
         if (text == null) {
-            LOGGER.warn("Damaged: {}: it is made anew from the settings. The disk may be failing", path);
+            LOGGER.warn(
+                    "Corrupt data: {}. The node rebuilds the file from the settings. Check the disk, which may be failing",
+                    path);
             return null;
         }
         SortedSet<Integer> members = new TreeSet<>();

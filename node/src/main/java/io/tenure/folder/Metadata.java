@@ -171,7 +171,8 @@ public record Metadata(
         Fields fields = new Fields(lines.split("\n", -1));
         long format = fields.number("format");
         if (format != FORMAT && format != FORMAT_WITHOUT_SNAPSHOTS) {
-            throw new IllegalArgumentException("format " + fields.value + " is not known, only " + FORMAT);
+            throw new IllegalArgumentException(
+                    "format " + fields.value + " is not supported; this version reads format " + FORMAT);
         }
         boolean hasSnapshots = format >= FORMAT;
         try {
@@ -200,11 +201,11 @@ public record Metadata(
                     fields.number("write"));
             // Numbers can be spelt in other ways, or be too large for their field.
             if (!Arrays.equals(metadata.toBytes(format), bytes)) {
-                throw new IllegalArgumentException("it is not spelt as it would be written");
+                throw new IllegalArgumentException("the contents are not in the form that a node writes");
             }
             return metadata;
         } catch (MalformedLineException e) {
-            throw new IllegalArgumentException("the cluster's name: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid cluster ID: " + e.getMessage(), e);
         }
     }
 

@@ -49,8 +49,8 @@ public final class MetadataFiles {
                 return null;
             }
             throw new DamagedException(
-                    "Damaged: " + problems + ". No copy of the metadata is left, so term and vote of this "
-                            + "node are lost. Nothing was changed");
+                    "Corrupt data: " + problems + ". No intact copy of the metadata is left, so this node has"
+                            + " lost its term and vote. Nothing was changed");
         }
         copyIsNewer = main == null || (copy != null && copy.write() > main.write());
         return copyIsNewer ? copy : main;
@@ -93,9 +93,9 @@ public final class MetadataFiles {
      */
     public void requireReadable() {
         if (unreadable.containsAll(NAMES)) {
-            throw new JournalException("Can't use " + folder + ": the disk can read neither copy of the metadata, so it"
-                    + " may have failed as a whole. Nothing was changed. If it does not come back: "
-                    + JournalException.WAY_OUT);
+            throw new JournalException(
+                    "Can't use " + folder + ": neither copy of the metadata is readable, so the whole disk may"
+                            + " have failed. Nothing was changed. Check the disk first. " + JournalException.WAY_OUT);
         }
     }
 

@@ -140,7 +140,7 @@ public final class SegmentReader {
     private int parsedAfter(int previous, long firstIndex, int i, int start) throws DamagedException {
         record.readFrom(records, i * IndexRecord.LENGTH);
         if (!record.isSealed(previous, lines, start)) {
-            throw damaged(firstIndex + i, "the line is not what its record in the index was written for");
+            throw damaged(firstIndex + i, "the line does not match its record in the index");
         }
         try {
             parser.parse(lines, start, record.length());

@@ -298,7 +298,7 @@ public final class SegmentScan {
     /** Goes on at a proven slot; what lies between is damaged. Leaves the record before it in {@link #record}. */
     private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
         for (long between = good.count() + 1; between < slot; between++) {
-            damage(between, "damaged together with the one before", findings);
+            damage(between, "it is in the same corrupt range as the previous line", findings);
         }
         records.read(slot, record);
         long position = record.offset() - start.baseOffset();
@@ -335,8 +335,8 @@ public final class SegmentScan {
     private static String problemOf(Fit fit, boolean recordForced) {
         return switch (fit) {
             case GOOD -> null;
-            case LOST -> recordForced ? "its record in the index is gone" : null;
-            case CONTRADICTS -> "the line is not what its record in the index was written for";
+            case LOST -> recordForced ? "its record in the index is missing" : null;
+            case CONTRADICTS -> "the line does not match its record in the index";
         };
     }
 
@@ -357,7 +357,7 @@ public final class SegmentScan {
         }
         keyHash = parser.kind() == Entry.Kind.WRITE ? parser.keyHash() : KeyHash.NONE;
         return parser.term() < termBefore
-                ? "its term " + parser.term() + " is below " + termBefore + ", the one before"
+                ? "its term " + parser.term() + " is below the previous entry's term " + termBefore
                 : null;
     }
 

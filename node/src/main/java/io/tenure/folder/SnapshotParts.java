@@ -74,7 +74,7 @@ public final class SnapshotParts {
             if (at == totalBytes) {
                 boolean beganInLastLine = !isWhole && lines == 1 && lineBytes == 0;
                 if (!isEnded && !beganInLastLine) {
-                    throw damaged("the file has no end");
+                    throw damaged("the end line is missing");
                 }
                 verifiedBytes = totalBytes;
                 return;
@@ -114,14 +114,14 @@ public final class SnapshotParts {
         String text = isValue ? "" : new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
         lineBytes = 0;
         if (isEnded) {
-            throw damaged("there is something after the end");
+            throw damaged("there is data after the end line");
         }
         if (!isWhole && lines == 1) {
             return; // Only the rest of a line, perhaps: whatever it looks like, it says nothing.
         }
         if (text.startsWith(SnapshotWriter.PART)) {
             if (isSynchronous && !text.equals(SnapshotWriter.PART + hex(partBefore) + '\n')) {
-                throw damaged("the checksum of the lines before is wrong");
+                throw damaged("the checksum of the preceding lines is wrong");
             }
             isSynchronous = true;
             part.reset();
@@ -129,7 +129,7 @@ public final class SnapshotParts {
         } else if (text.startsWith(SnapshotWriter.END)) {
             isEnded = true;
             if (isWhole && !text.equals(SnapshotWriter.END + values + ' ' + hex(wholeBefore) + '\n')) {
-                throw damaged("the checksum of the whole, or the number of values, is wrong");
+                throw damaged("the checksum of the whole file, or the number of values, is wrong");
             }
         }
         values += isValue ? 1 : 0;

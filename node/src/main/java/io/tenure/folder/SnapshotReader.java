@@ -150,7 +150,7 @@ public final class SnapshotReader implements AutoCloseable {
         isGrowing = true;
         for (Next next = readPart(); next != Next.NOTHING_YET; next = readPart()) {
             if (next == Next.END) {
-                throw damaged("there is something after the end");
+                throw damaged("there is data after the end line");
             }
             visitPart(visitor);
         }
@@ -204,7 +204,7 @@ public final class SnapshotReader implements AutoCloseable {
             fileSize = file.size();
             String text = lastLine();
             if (!text.endsWith("\n") || !text.startsWith(SnapshotWriter.END)) {
-                throw damaged("the file has no end");
+                throw damaged("the end line is missing");
             }
             if (readPart() != Next.PART) {
                 throw damaged("the first part is missing");
@@ -243,7 +243,7 @@ public final class SnapshotReader implements AutoCloseable {
                 partCrc.update(bytes, 0, start);
                 if (!textOf(start, end).equals(SnapshotWriter.PART + hex(partCrc))) {
                     line += lines;
-                    throw damaged("the checksum of the " + (lines - 1) + " lines before is wrong");
+                    throw damaged("the checksum of the preceding " + (lines - 1) + " lines is wrong");
                 }
                 partLineEnd = end;
                 return Next.PART;
@@ -252,7 +252,7 @@ public final class SnapshotReader implements AutoCloseable {
                 line++;
                 if (start > 0) {
                     line += lines - 1;
-                    throw damaged("the lines before it are in no part");
+                    throw damaged("the preceding lines belong to no part");
                 }
                 partLineEnd = end;
                 return Next.END;
@@ -266,11 +266,11 @@ public final class SnapshotReader implements AutoCloseable {
     private void checkEnd() {
         if (limit != partLineEnd || fileAt != fileSize) {
             line++;
-            throw damaged("there is something after the end");
+            throw damaged("there is data after the end line");
         }
         String expected = SnapshotWriter.END + values + ' ' + hex(wholeCrc);
         if (!textOf(0, partLineEnd).equals(expected)) {
-            throw damaged("the checksum of the whole, or the number of values, is wrong");
+            throw damaged("the checksum of the whole file, or the number of values, is wrong");
         }
     }
 
@@ -287,7 +287,7 @@ public final class SnapshotReader implements AutoCloseable {
             }
             if (fileAt == fileSize || limit > PART_BYTES_MAX) {
                 line += lineEnds.size() + 1;
-                throw damaged(fileAt == fileSize ? "the file has no end" : "the part has no end");
+                throw damaged(fileAt == fileSize ? "the end line is missing" : "the part is incomplete");
             }
             if (limit == bytes.length) {
                 long left = isGrowing ? Long.MAX_VALUE : fileSize - fileAt;
@@ -328,7 +328,7 @@ public final class SnapshotReader implements AutoCloseable {
         } else if (startsWith(start, SnapshotWriter.SET)) {
             byte[] keyValue = value(start, end);
             if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
-                throw damaged("the key does not follow the one before");
+                throw damaged("the key is not greater than the previous key");
             }
             lastValue = keyValue;
             values++;
@@ -336,7 +336,7 @@ public final class SnapshotReader implements AutoCloseable {
         } else if (startsWith(start, SnapshotWriter.SESSION) && lastValue == null) {
             visitor.session(session(textOf(start, end)));
         } else {
-            throw damaged("neither \"SET <key> <value>\" nor, before those, a session");
+            throw damaged("expected \"SET <key> <value>\", or a session line before the first SET");
         }
     }
 
@@ -397,14 +397,14 @@ public final class SnapshotReader implements AutoCloseable {
         if (timeAt >= 0) {
             timeMillis = mark(text.substring(timeAt), SnapshotWriter.TIME, TimeReading.MILLIS_MAX);
             if (timeMillis == 0) {
-                throw damaged("time 0 is not written");
+                throw damaged("time 0 is not allowed");
             }
         }
     }
 
     private SnapshotHeader header() {
         if (headerLines < header.length) {
-            throw damaged("the head of the file is not complete");
+            throw damaged("the header of the file is incomplete");
         }
         return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex, timeMillis);
     }
@@ -423,7 +423,7 @@ public final class SnapshotReader implements AutoCloseable {
                 switchIndex > 0 && text.indexOf(ReceiptText.START) > 0 ? takeReceipts(fields) : List.of();
         long[] numbers = numbers(fields);
         if (numbers.length < 4) {
-            throw damaged("a session of too few numbers");
+            throw damaged("a session line has too few fields");
         }
         for (int i = 1; i < numbers.length; i++) {
             boolean isIndex = i != 2;
@@ -475,7 +475,7 @@ public final class SnapshotReader implements AutoCloseable {
                 throw damaged("not a number: \"" + fields[i] + '"');
             }
             if (!fields[i].equals(Long.toString(numbers[i]))) {
-                throw damaged("not as a number is written: \"" + fields[i] + '"');
+                throw damaged("not a number in canonical form: \"" + fields[i] + '"');
             }
         }
         return numbers;

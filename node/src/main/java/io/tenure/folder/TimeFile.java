@@ -43,7 +43,8 @@ public final class TimeFile {
                     noted = TimeReading.of(Long.parseLong(line.group(2)), Long.parseLong(line.group(1)));
                 } else {
                     LOGGER.warn(
-                            "Damaged: {}: keys expire late unless a peer knows the time. The disk may be failing",
+                            "Corrupt data: {}. Keys will expire late unless a peer knows the"
+                                    + " cluster time. Check the disk, which may be failing",
                             file.path());
                     delete();
                 }
@@ -63,7 +64,7 @@ public final class TimeFile {
     public void write(TimeReading time) throws IOException {
         if (noted.millis() - time.millis() >= LOST_MILLIS_MIN) {
             LOGGER.warn(
-                    "cluster time goes back by {} ms, as the leader has lost it: keys expire that much later",
+                    "cluster time goes back by {} ms, because the leader has lost it; keys will expire that much later",
                     noted.millis() - time.millis());
         }
         try {

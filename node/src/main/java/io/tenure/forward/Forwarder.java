@@ -198,7 +198,7 @@ public final class Forwarder implements Stage {
     private static void flush(ClientLink link) {
         link.flush();
         if (link.unsentBytes() > UNSENT_BYTES_MAX) {
-            link.failed("the node does not read its requests");
+            link.failed("the node is not reading its requests");
         }
     }
 
@@ -263,7 +263,7 @@ public final class Forwarder implements Stage {
     @Override
     public void onClose() {
         isClosed = true;
-        logic.close(now(), "node " + cluster.nodeId() + " stops serving");
+        logic.close(now(), "node " + cluster.nodeId() + " has stopped serving requests");
         finishAll();
     }
 

@@ -45,11 +45,11 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
     @Override
     public String toString() {
         if (isScarce()) {
-            return "the disk of " + folder + " is full but for " + usableBytes / KIB + " KiB, and "
+            return "the disk of " + folder + " is almost full: " + usableBytes / KIB + " KiB are free, and "
                     + (reserveBytes + wayOutBytes) / KIB
-                    + " KiB are kept for deletions and a snapshot: delete keys, or make room";
+                    + " KiB are reserved for deletions and a snapshot. Delete keys or free disk space";
         }
-        return "the disk of " + folder + " is full, " + usableBytes / KIB + " KiB left and " + reserveBytes / KIB
-                + " KiB reserved";
+        return "the disk of " + folder + " is full: " + usableBytes / KIB + " KiB are free, and " + reserveBytes / KIB
+                + " KiB are reserved";
     }
 }

@@ -87,7 +87,8 @@ final class EventStream {
         boolean lists = request.flag("list");
         Optional<Long> after = request.text("after").map(EventStream::parsePosition);
         if (lists && after.isPresent()) {
-            throw HttpException.badRequest("list begins with all keys, after with a position; give one of them");
+            throw HttpException.badRequest("the parameters list and after can't be combined: list starts"
+                    + " with all keys, and after resumes at a position");
         }
         return request.header("Last-Event-ID")
                 .filter(id -> !id.isEmpty())

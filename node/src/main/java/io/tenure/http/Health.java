@@ -58,18 +58,18 @@ final class Health {
         checks.put(
                 "voter",
                 () -> ofServing(node -> CompletableFuture.completedFuture(
-                        node.isRejoining() ? "the node rejoins, and has no vote yet" : PASSED)));
+                        node.isRejoining() ? "the node is rejoining and can't vote yet" : PASSED)));
         return run(request, checks);
     }
 
     /** With its lease: one that was deposed while it stood still has none. */
     CompletableFuture<Response> leader(Request request) {
         if (request.parameters().containsKey("exclude")) {
-            throw HttpException.badRequest("/leader has one check only, so it takes no parameter exclude");
+            throw HttpException.badRequest("/leader has only one check, so the parameter exclude is not allowed");
         }
         CompletableFuture<String> check = ofServing(node -> node.status().thenApply(status -> {
             if (status.getRole().equals("LEADER")) {
-                return status.getLeaseLeftMillis() > 0 ? PASSED : "this node leads, but holds no lease";
+                return status.getLeaseLeftMillis() > 0 ? PASSED : "this node is the leader, but has no valid lease";
             }
             return status.getLeaderId() < 0 ? "no leader is known" : "node " + status.getLeaderId() + " leads";
         }));
@@ -80,7 +80,9 @@ final class Health {
     }
 
     String notServing() {
-        return observed.isRepairing() ? "the node repairs its files" : "the node starts or stops; its log says more";
+        return observed.isRepairing()
+                ? "the node is repairing its files"
+                : "the node is starting or stopping; see its log";
     }
 
     private CompletableFuture<String> ofServing(Function<Serving, CompletableFuture<String>> check) {
@@ -89,7 +91,7 @@ final class Health {
 
     private CompletableFuture<String> inTime(CompletableFuture<String> check) {
         ScheduledFuture<?> limit = loop.schedule(
-                () -> check.complete("no answer in " + CHECK_MILLIS_MAX + " ms"),
+                () -> check.complete("no response within " + CHECK_MILLIS_MAX + " ms"),
                 CHECK_MILLIS_MAX,
                 TimeUnit.MILLISECONDS);
         return check.whenCompleteAsync((why, thrown) -> limit.cancel(false), loop);
@@ -100,8 +102,8 @@ final class Health {
         List<String> excluded = request.parameters().getOrDefault("exclude", List.of());
         for (String name : excluded) {
             if (!checks.containsKey(name)) {
-                throw HttpException.badRequest(
-                        "no check '" + Request.shown(name) + "'; there are: " + String.join(", ", checks.keySet()));
+                throw HttpException.badRequest("unknown check '" + Request.shown(name) + "'; the checks are: "
+                        + String.join(", ", checks.keySet()));
             }
         }
         Map<String, CompletableFuture<String>> begun = new LinkedHashMap<>();

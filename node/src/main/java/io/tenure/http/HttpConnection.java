@@ -272,7 +272,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void fail(Throwable cause) {
         if (cause instanceof IOException) {
-            LOGGER.debug("an HTTP connection from {} broke: {}", channel.remoteAddress(), cause.toString());
+            LOGGER.debug("HTTP connection from {} failed: {}", channel.remoteAddress(), cause.toString());
         } else {
             port.sparseLog().warn("closed an HTTP connection from {}", channel.remoteAddress(), cause);
         }

@@ -85,8 +85,7 @@ final class Keys {
 
     private static void checkBodyIsValue(Request request) {
         if (request.header("Content-Range").isPresent()) {
-            throw HttpException.badRequest(
-                    "Content-Range is refused, as the part would replace the value; send all of it");
+            throw HttpException.badRequest("Content-Range is not supported; send the whole value");
         }
         List<String> codings =
                 RequestReader.tokens(request.header("Content-Encoding").orElse(""));
@@ -154,7 +153,7 @@ final class Keys {
     /** With the key as it is, unless that is null: only the first answer to a request tells it. */
     private static Response notHeld(ByteString key, KeyVersion present) {
         return Response.json(HttpResponseStatus.PRECONDITION_FAILED, json -> {
-            json.writeStringField("error", "the condition does not hold");
+            json.writeStringField("error", "the precondition failed");
             if (present != null) {
                 Json.writeKey(json, key, present, true);
             }

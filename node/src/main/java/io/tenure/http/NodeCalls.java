@@ -158,7 +158,7 @@ final class NodeCalls {
                 .schedule(
                         () -> call.completeExceptionally(HttpException.of(
                                 HttpResponseStatus.GATEWAY_TIMEOUT,
-                                "outcome unknown: the node's network thread does not answer")),
+                                "outcome unknown: the node's network thread is not responding")),
                         HANG_MILLIS,
                         TimeUnit.MILLISECONDS);
     }

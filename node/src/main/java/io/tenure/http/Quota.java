@@ -69,8 +69,8 @@ final class Quota {
     private static HttpException busy() {
         return HttpException.of(
                 HttpResponseStatus.SERVICE_UNAVAILABLE,
-                "not done: the node is busy with other HTTP requests, and had no memory for this one for "
-                        + WAIT_SECONDS_MAX + " s");
+                "not done: the node is busy with other HTTP requests, and no memory became free for this one within "
+                        + WAIT_SECONDS_MAX + " s; retry later");
     }
 
     private boolean fits(long bytes) {

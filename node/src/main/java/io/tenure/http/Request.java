@@ -58,7 +58,7 @@ record Request(
             target = (target.startsWith("/", absolute.end()) ? "" : "/") + target.substring(absolute.end());
         }
         if (target.chars().anyMatch(letter -> letter == '#' || letter < ' ' || letter == 0x7f)) {
-            throw HttpException.badRequest("the address has a # or a control character; escape it, as in %23");
+            throw HttpException.badRequest("the URL contains a # or a control character; percent-encode it, as in %23");
         }
         QueryStringDecoder decoder = QueryStringDecoder.builder()
                 .charset(StandardCharsets.ISO_8859_1)
@@ -79,8 +79,7 @@ record Request(
                     keepsAlive,
                     ByteString.EMPTY);
         } catch (IllegalArgumentException e) {
-            throw HttpException.badRequest(
-                    "a % in the address is not followed by two hexadecimal digits; write it as %25");
+            throw HttpException.badRequest("a % in the URL is not followed by two hexadecimal digits; write it as %25");
         }
     }
 
@@ -121,7 +120,7 @@ record Request(
         List<String> allowed = List.of(names);
         parameters.keySet().forEach(name -> {
             if (!allowed.contains(name)) {
-                throw HttpException.badRequest("no parameter '" + shown(name) + "' here; allowed: "
+                throw HttpException.badRequest("unknown parameter '" + shown(name) + "'; allowed: "
                         + (allowed.isEmpty() ? "none" : String.join(", ", allowed)));
             }
         });
@@ -143,7 +142,7 @@ record Request(
         return switch (text(name).orElse("false")) {
             case "", "true", "1" -> true;
             case "false", "0" -> false;
-            default -> throw HttpException.badRequest(name + " is true or false");
+            default -> throw HttpException.badRequest(name + " must be true or false");
         };
     }
 
@@ -169,8 +168,8 @@ record Request(
                 .filter(end -> !span.hasEnd() || order.compare(end, span.getEnd()) < 0)
                 .forEach(span::setEnd);
         if (span.hasEnd() && order.compare(span.getStart(), span.getEnd()) > 0) {
-            throw HttpException.badRequest("no key fits all of " + String.join(", ", parameters.keySet())
-                    + "; the lower key is the start, also in reverse");
+            throw HttpException.badRequest("the key range given by " + String.join(", ", parameters.keySet())
+                    + " is empty; the start must be the lower key, even in reverse");
         }
         String wrong = Limits.tooLong(
                 "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);

@@ -203,7 +203,7 @@ final class RequestReader {
         if (bytes > bodyBytesMax) {
             throw HttpException.of(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                    "a value of more than " + bodyBytesMax + " bytes (limits.valueBytesMax)");
+                    "the value is larger than the limit of " + bodyBytesMax + " bytes (limits.valueBytesMax)");
         }
     }
 

@@ -71,7 +71,7 @@ final class Routes {
                     : key(request, Request.bytes(path.substring(KEY.length())), client.calls());
         }
         if (!ALL_PATHS.contains(path)) {
-            throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; there are: " + PATHS);
+            throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; the paths are: " + PATHS);
         }
         allow(request, READ_METHODS);
         if (isOptions) {
@@ -134,8 +134,8 @@ final class Routes {
             HttpResponseStatus status = OTHER_KNOWN_METHODS.contains(method)
                     ? HttpResponseStatus.METHOD_NOT_ALLOWED
                     : HttpResponseStatus.NOT_IMPLEMENTED;
-            throw new HttpException(
-                    withAllow(Response.error(status, "allowed here: " + String.join(", ", methods)), methods));
+            throw new HttpException(withAllow(
+                    Response.error(status, "method not allowed; use one of: " + String.join(", ", methods)), methods));
         }
     }
 

@@ -107,7 +107,7 @@ public final class DiskWatch {
             return disk.usableBytes(folder);
         } catch (IOException e) {
             throw new JournalFailure(
-                    "Can't see how much room the disk has: " + JournalException.describe(e) + ". This node stops", e);
+                    "Can't read the free space of the disk: " + JournalException.describe(e) + ". This node stops", e);
         }
     }
 }

@@ -161,7 +161,7 @@ public final class Journal implements AutoCloseable {
         long committed = Math.min(commitIndex, log.forcedIndex());
         if (committed > metadata.committed()) {
             forceIndex();
-            noteIfRoom("note the commit length", () -> metadataFiles.note(metadata.withCommitted(committed)));
+            noteIfRoom("record the commit index", () -> metadataFiles.note(metadata.withCommitted(committed)));
         }
     }
 
@@ -186,7 +186,7 @@ public final class Journal implements AutoCloseable {
     /** Forces {@code logs.idx}. */
     public void forceIndex() {
         if (log.hasUnforcedIndex()) {
-            run("force the index", () -> {
+            run("fsync the index", () -> {
                 log.forceIndex();
                 return null;
             });
@@ -201,14 +201,14 @@ public final class Journal implements AutoCloseable {
     /** Has {@code metadata.txt} remember with which folder each peer was last seen; if the disk is full, the next time. */
     public void notePeers(List<KnownPeer> peers) {
         if (!peers.equals(metadata.peers())) {
-            noteIfRoom("note the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
+            noteIfRoom("record the peers", () -> metadataFiles.write(metadata.withPeers(peers)));
         }
     }
 
     /** Notes which formats the peers allow, unless {@code file} says so already; if the disk is full, the next time. */
     void noteFormats(FormatsFile file, Map<Integer, Integer> allowed) {
         if (!allowed.equals(file.noted())) {
-            noteIfRoom("note the formats of the peers", () -> {
+            noteIfRoom("record the formats of the peers", () -> {
                 file.write(allowed);
                 return metadata;
             });
@@ -218,7 +218,7 @@ public final class Journal implements AutoCloseable {
     /** Notes cluster time, unless {@code file} has it already. */
     void noteTime(TimeFile file, TimeReading time) {
         if (!time.equals(file.noted())) {
-            run("note cluster time", () -> {
+            run("record the cluster time", () -> {
                 file.write(time);
                 return null;
             });
@@ -237,7 +237,7 @@ public final class Journal implements AutoCloseable {
 
     /** Size of the snapshot, 0 if there is none. */
     public long snapshotBytes() {
-        return run("look at the snapshot", () -> folder.size(folder.snapshot()));
+        return run("inspect the snapshot", () -> folder.size(folder.snapshot()));
     }
 
     /**
@@ -417,7 +417,8 @@ public final class Journal implements AutoCloseable {
     private JournalFailure failure(String what, IOException cause) {
         return new JournalFailure(
                 "Can't " + what + " in " + folder.path() + ": " + JournalException.describe(cause)
-                        + ". What is on disk now is unknown, so this node stops; a restart finds out",
+                        + ". This node stops, because the state of its files is"
+                        + " unknown. Check the disk, and then restart the node",
                 cause);
     }
 

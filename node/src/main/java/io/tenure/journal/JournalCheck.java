@@ -103,7 +103,8 @@ public final class JournalCheck {
         if (metadata.install() == null) {
             for (long firstIndex : folder.rolled()) {
                 if (firstIndex <= metadata.logStart().base().index()) {
-                    notes.add(folder.rolledText(firstIndex) + ": left by a compaction; a start deletes it");
+                    notes.add(
+                            folder.rolledText(firstIndex) + ": left over from a compaction; the next start deletes it");
                 }
             }
         }
@@ -116,10 +117,10 @@ public final class JournalCheck {
             return new CountingEntries(pair);
         });
         for (String note : walk.damagedNotes()) {
-            problems.add(new Problem(note, 0, "its checksum is wrong. A node starts without it", true));
+            problems.add(new Problem(note, 0, "its checksum is wrong. The node can start without it", true));
         }
         if (tagsLost > 0) {
-            notes.add(tagsLost + " writes have lost their request numbers in a power failure");
+            notes.add(tagsLost + " writes lost their request IDs in a power failure");
         }
         return new Report(entries, terms, textBytes, mark, List.copyOf(problems), List.copyOf(notes));
     }
@@ -142,7 +143,7 @@ public final class JournalCheck {
         }
         if (!invalid.isEmpty()) {
             problems.add(new Problem(
-                    folder.path(), 0, invalid + ". The other copy is good; a start replaces this one", true));
+                    folder.path(), 0, invalid + ". The other copy is intact; the next start replaces this one", true));
         }
         notes.add(metadata.identity() + ", boot " + metadata.bootCount() + ", term "
                 + metadata.hardState().term() + ", committed " + metadata.committed());
@@ -177,7 +178,7 @@ public final class JournalCheck {
             problem(
                     file,
                     0,
-                    (last == 0 ? "it is missing" : "it reaches entry " + last) + ", though the log begins after entry "
+                    (last == 0 ? "it is missing" : "it ends at entry " + last) + ", though the log begins after entry "
                             + metadata.snapshotNeeded());
         }
         return last;
@@ -224,7 +225,7 @@ public final class JournalCheck {
             problem(
                     folder.rolledText(last + 1),
                     0,
-                    "it follows entry " + (first - 1) + ": the files between are missing");
+                    "it starts after entry " + (first - 1) + ", and the log segments before it are missing");
         }
 
         @Override
@@ -235,10 +236,10 @@ public final class JournalCheck {
             }
             long line = result.good().count() + 1;
             if (result.isEndLost()) {
-                problem(pair.text(), line, result.torn() + ", nor what follows");
+                problem(pair.text(), line, result.torn() + ", and the rest of the file is lost");
             } else {
                 notes.add(pair.text() + ", line " + line + ": " + result.torn()
-                        + ". Torn end of a write, and nothing proves that it was ever whole; a start cuts it off");
+                        + ". This is a torn write with no record of an fsync; the next start truncates it");
             }
         }
     }

@@ -104,9 +104,9 @@ final class Opening {
         commitIndex = Math.max(metadata.committed(), snapshot.last().index());
         walk.readLog(metadata, commitIndex, Loading::new);
         if (found.isEndLost()) {
-            throw new DamagedException("Damaged: " + folder.text() + ", line "
-                    + (found.good().count() + 1) + ": " + found.torn() + ", nor what follows, which may have been"
-                    + " acknowledged. Nothing was changed");
+            throw new DamagedException(
+                    "Corrupt data: " + folder.text() + ", line " + (found.good().count() + 1) + ": " + found.torn()
+                            + ", and the rest of the file is lost. It may contain acknowledged writes. Nothing was changed");
         }
         folder.createFiles();
         boot();
@@ -155,7 +155,8 @@ final class Opening {
         String problems = metadata.write() > 1 ? metadataFiles.problemsOfBoth() : metadataFiles.problems();
         if (!problems.isEmpty()) {
             LOGGER.warn(
-                    "Damaged: {}. The other copy is good, and is written in its place; the disk may be rotting",
+                    "Corrupt data: {}. The node restores it from the other copy,"
+                            + " which is intact. Check the disk, which may be failing",
                     problems);
         }
     }
@@ -163,9 +164,9 @@ final class Opening {
     /** First boot of a folder; it counts as begun once the metadata is there. */
     private Metadata begin() throws IOException {
         if (folder.isUsed()) {
-            throw new DamagedException("Damaged: " + folder.path() + '/' + MetadataFiles.NAME
-                    + " and its copy are missing, though there is a log: term and vote of this node are "
-                    + "lost. Nothing was changed");
+            throw new DamagedException("Corrupt data: " + folder.path() + '/' + MetadataFiles.NAME
+                    + " and its copy are missing, though there is a log, so this node"
+                    + " has lost its term and vote. Nothing was changed");
         }
         folder.createFiles();
         folder.forceNames();
@@ -183,17 +184,16 @@ final class Opening {
         try {
             header = walk.readSnapshot(install, visitor);
         } catch (SnapshotDamagedException e) {
-            throw new DamagedException("Damaged: " + e.getMessage() + ". The log was not changed");
+            throw new DamagedException("Corrupt data: " + e.getMessage() + ". The log was not changed");
         }
         snapshot = header == null ? NO_SNAPSHOT : header;
         boolean isOther = install != null && !install.equals(snapshot.last());
         if (isOther || snapshot.last().index() < metadata.snapshotNeeded()) {
-            throw new DamagedException("Damaged: " + folder.snapshot()
+            throw new DamagedException("Corrupt data: " + folder.snapshot()
                     + (header == null
                             ? " is missing"
-                            : " is of entry " + snapshot.last().index())
-                    + ", though the log begins after entry " + metadata.snapshotNeeded()
-                    + ". The log was not changed");
+                            : " ends at entry " + snapshot.last().index()) + ", though the log begins after entry "
+                    + metadata.snapshotNeeded() + ". The log was not changed");
         }
         if (install != null) {
             folder.deleteAll();
@@ -234,7 +234,7 @@ final class Opening {
         Loading(LogPair pair) {
             this.pair = pair;
             if (pair.missing() != null) {
-                throw new DamagedException("Damaged: " + pair.missing() + " is missing. Nothing was changed");
+                throw new DamagedException("Corrupt data: " + pair.missing() + " is missing. Nothing was changed");
             }
         }
 
@@ -257,15 +257,16 @@ final class Opening {
         @Override
         public void damage(long line, long index, String problem) {
             long mark = Math.max(index, pair.isRolled() ? commitIndex : pair.last());
-            throw new DamagedException("Damaged: " + pair.text() + ", line " + line + " (entry " + index + "): "
-                    + problem + ". Entries up to " + mark
-                    + " were safely on disk, so this is no torn end and is not cut. Nothing was changed");
+            throw new DamagedException(
+                    "Corrupt data: " + pair.text() + ", line " + line + " (entry " + index + "): " + problem
+                            + ". Entries up to " + mark
+                            + " had been synced to disk, so this is not a torn write and is not truncated. Nothing was changed");
         }
 
         @Override
         public void gap(long line, long first, long last) {
-            throw new DamagedException("Damaged: " + folder.rolledText(last + 1) + " follows entry " + (first - 1)
-                    + ": the files between are missing. Nothing was changed");
+            throw new DamagedException("Corrupt data: " + folder.rolledText(last + 1) + " starts after entry "
+                    + (first - 1) + ", and the log segments before it are missing. Nothing was changed");
         }
 
         @Override

@@ -81,13 +81,14 @@ final class PairScrub implements AutoCloseable {
             return null;
         }
         if (slots == 0) {
-            throw DamagedException.found(name, 1, segment.firstIndex(), "its record in the index is gone");
+            throw DamagedException.found(name, 1, segment.firstIndex(), "its record in the index is missing");
         }
         IndexRecord last = new IndexRecord();
         new RecordReader(index).read(slots - 1, last);
         long end = last.offset() + last.length();
         if (text.size() != end - segment.baseOffset()) {
-            throw DamagedException.found(name, slots + 1, segment.lastIndex() + 1, "its record in the index is gone");
+            throw DamagedException.found(
+                    name, slots + 1, segment.lastIndex() + 1, "its record in the index is missing");
         }
         return new Segment(segment.lastIndex() + 1, end, last.checksum(), 0, 0, last.checksum());
     }

@@ -56,8 +56,8 @@ public final class Rejoin {
             if (!disk.exists(folder)) {
                 if (disk.isLink(folder)) {
                     throw new JournalException(
-                            folder + " is a link to a place that is not there. Nothing was changed. If a disk"
-                                    + " is to be mounted there, do that first: what this node had may be on it");
+                            folder + " is a symbolic link whose target does not exist. Nothing was changed. If a disk"
+                                    + " belongs there, mount it first: it may still have this node's data");
                 }
                 rejoin.makeNew(random);
                 rejoin.rename(folder + NEW, folder);

@@ -152,7 +152,7 @@ public final class Scrub implements AutoCloseable {
                         folder.snapshot(),
                         0,
                         0,
-                        "it reaches entry " + snapshot.last().index() + ", though the log begins after entry "
+                        "it ends at entry " + snapshot.last().index() + ", though the log begins after entry "
                                 + snapshotNeeded);
             }
             snapshot.close();

@@ -169,7 +169,7 @@ public final class SnapshotFiles implements AutoCloseable {
     public void install() throws IOException {
         folder.rename(folder.incomingSnapshot(), folder.snapshot());
         current = verified();
-        LOGGER.info("the snapshot up to entry {} is received and good", current.index());
+        LOGGER.info("received and verified the snapshot up to entry {}", current.index());
         forgetIncoming();
         endOldSendings();
     }

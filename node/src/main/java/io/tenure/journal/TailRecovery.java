@@ -45,7 +45,7 @@ final class TailRecovery {
             chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
             file.readFully(at, chunk);
             if (file.isUnreadable(at, at + chunk.limit())) {
-                throw new IOException("the disk could read it a moment ago, and can't now");
+                throw new IOException("the file was readable a moment ago, but no longer is");
             }
             file.write(at, chunk.flip());
         }

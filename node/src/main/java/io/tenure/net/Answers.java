@@ -99,9 +99,9 @@ final class Answers {
     /** No leader says that the data are as new as they must be, and by themselves they are not. */
     ClientReply tooOld(long requestId, Reply reply, long ageMillis) {
         String age = ageMillis == LocalRead.UNKNOWN_AGE
-                ? " can't tell how old its data are"
-                : " has data that are " + ageMillis + " ms old, more than asked";
-        String reason = "node " + cluster.nodeId() + age + ", and no leader has answered it";
+                ? " does not know how stale its data is"
+                : " has data that is " + ageMillis + " ms old, which is staler than the read allows";
+        String reason = "node " + cluster.nodeId() + age + ", and no leader has responded to it";
         return refused(requestId, new Told(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
     }
 
@@ -152,7 +152,7 @@ final class Answers {
                 requestId,
                 Outcome.NOT_CURRENT,
                 "node " + cluster.nodeId()
-                        + " has not kept up with a leader of late, or has not come to the place of the watch");
+                        + " has not been in sync with a leader recently, or has not reached the position of the watch");
     }
 
     static ClientReply judged(long requestId, int nodeId, Answer.Judged judged) {
@@ -249,14 +249,17 @@ final class Answers {
         String node = "node " + cluster.nodeId();
         return switch (outcome) {
             case DONE -> new Told(Outcome.DONE, "");
-            case NOT_LEADER -> new Told(Outcome.NOT_LEADER, node + " does not lead");
-            case NO_LEASE -> new Told(Outcome.NO_LEASE, node + " leads but holds no lease now");
-            case BUSY -> new Told(Outcome.BUSY, node + " has too much under way");
-            case UNKNOWN -> new Told(Outcome.UNKNOWN, node + " lost leadership before it could answer");
-            case SESSION_EXPIRED -> new Told(Outcome.SESSION_EXPIRED, "the session is not known any more");
-            case NUMBER_TOO_OLD -> new Told(Outcome.NUMBER_TOO_OLD, "the number is below the session's window");
-            case LEADER_SILENT -> new Told(Outcome.NOT_CURRENT, node + " knows no leader, or has no answer of it");
-            case BEHIND -> new Told(Outcome.NOT_CURRENT, node + " lacks entries that the read must reflect");
+            case NOT_LEADER -> new Told(Outcome.NOT_LEADER, node + " is not the leader");
+            case NO_LEASE -> new Told(Outcome.NO_LEASE, node + " is the leader, but has no valid lease at the moment");
+            case BUSY -> new Told(Outcome.BUSY, node + " has too many requests in flight");
+            case UNKNOWN -> new Told(Outcome.UNKNOWN, node + " lost leadership before it could respond");
+            case SESSION_EXPIRED -> new Told(Outcome.SESSION_EXPIRED, "the session has expired");
+            case NUMBER_TOO_OLD ->
+                new Told(Outcome.NUMBER_TOO_OLD, "the request ID is too old: it is below the session's window");
+            case LEADER_SILENT ->
+                new Told(Outcome.NOT_CURRENT, node + " knows no leader, or got no response from the leader");
+            case BEHIND ->
+                new Told(Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
             case DISK_FULL -> new Told(Outcome.DISK_FULL, diskFull());
             // All clients know that name; the reason says which it is.
             case MEMORY_FULL -> new Told(Outcome.DISK_FULL, status().memory().toString());
@@ -265,14 +268,15 @@ final class Answers {
                         Outcome.INVALID,
                         "no such member; members are "
                                 + cluster.clientAddresses().keySet());
-            case TARGET_SILENT -> notTransferred("no node that could take over has answered " + node + " of late");
-            case TARGET_BEHIND ->
-                notTransferred("the log of the node that was to take over is too far behind that of " + node);
-            case TARGET_FULL -> notTransferred("the disk of the node that was to take over is full");
-            case TRANSFER_UNDER_WAY -> notTransferred("leadership is already on its way from " + node);
+            case TARGET_SILENT ->
+                notTransferred("no node that could become the leader has responded to " + node + " recently");
+            case TARGET_BEHIND -> notTransferred("the log of the target node is too far behind that of " + node);
+            case TARGET_FULL -> notTransferred("the disk of the target node is full");
+            case TRANSFER_UNDER_WAY -> notTransferred("a leadership transfer from " + node + " is already in progress");
             case TRANSFER_ABORTED ->
-                notTransferred("the node asked for did not take over in time; " + node + " leads on");
-            case TRANSFER_ASTRAY -> notTransferred(node + " leads no longer, but the node asked for was not elected");
+                notTransferred("the target node did not take over in time; " + node + " is still the leader");
+            case TRANSFER_ASTRAY ->
+                notTransferred(node + " is no longer the leader, but the target node was not elected");
         };
     }
 
@@ -282,7 +286,9 @@ final class Answers {
 
     private String diskFull() {
         String trouble = trouble(status());
-        return trouble.isEmpty() ? "so many disks are full that no majority has room for a write" : trouble;
+        return trouble.isEmpty()
+                ? "too many disks are full: no majority of the members has free space for a write"
+                : trouble;
     }
 
     /** What keeps the node from taking all writes; empty if nothing does. */

@@ -320,7 +320,7 @@ public final class ClientGateway implements Stage {
         };
         if (!watches.poll(Requests.spanOf(request.getSpan()), request, watcher)) {
             client.connection.send(
-                    answers.busy(id, watches.size() + " watches wait here, and there is no room for more"));
+                    answers.busy(id, watches.size() + " watches are waiting on this node, which is its limit"));
         }
     }
 
@@ -451,7 +451,7 @@ public final class ClientGateway implements Stage {
     private long take(Client client, long id, Tickets.Kind kind) {
         long ticket = tickets.take(client, id, kind, now());
         if (ticket == Tickets.NONE) {
-            refuseBusy(client, id, "all " + limits.ticketsMax() + " places for requests are taken");
+            refuseBusy(client, id, "the node has reached its limit of " + limits.ticketsMax() + " requests in flight");
         }
         return ticket;
     }

@@ -119,7 +119,8 @@ public final class ClientServer {
     private HelloReply judge(Hello hello) {
         String objection = connections <= limits.connectionsMax()
                 ? null
-                : "all " + limits.connectionsMax() + " connections for clients are taken";
+                : "the node has reached its limit of " + limits.connectionsMax()
+                        + " client connections (limits.connectionsMax)";
         return doorkeeper.judgeClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
     }
 
@@ -252,7 +253,7 @@ public final class ClientServer {
             count(); // One read may bring many requests for large values, and all answers come before the flush.
             Channel channel = context.channel();
             if (channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
-                sparseLog.warn("closed the connection of a client from {}: it does not read", remoteAddress());
+                sparseLog.warn("closed client connection {}: the client is not reading its responses", remoteAddress());
                 closeChannel();
             }
         }
@@ -313,9 +314,9 @@ public final class ClientServer {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (cause instanceof FrameException) {
-                sparseLog.warn("closed the connection of a client from {}: {}", remoteAddress(), cause.getMessage());
+                sparseLog.warn("closed client connection {}: {}", remoteAddress(), cause.getMessage());
             } else {
-                LOGGER.debug("the connection of a client from {} broke: {}", remoteAddress(), cause.toString());
+                LOGGER.debug("client connection {} failed: {}", remoteAddress(), cause.toString());
             }
             closeChannel();
         }

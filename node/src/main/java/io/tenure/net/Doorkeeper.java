@@ -45,7 +45,8 @@ final class Doorkeeper {
      */
     String wrongWithReply(HelloReply reply, int target, Membership membership, int revisionBefore) {
         if (!reply.getClusterId().equals(self.clusterId())) {
-            return "it belongs to cluster \"" + reply.getClusterId() + "\", this node to \"" + self.clusterId() + "\"";
+            return "it belongs to cluster \"" + reply.getClusterId() + "\", but this node belongs to \""
+                    + self.clusterId() + "\"; check clusterId and the members' addresses";
         }
         if (reply.getNodeId() != target) {
             return "it is node " + reply.getNodeId() + ", not node " + target;
@@ -68,7 +69,7 @@ final class Doorkeeper {
             return wrong;
         }
         if (hello.getRole() != ConnectionRole.PEER) {
-            return "this is the peer port of node " + self.nodeId() + "; clients connect to its client port";
+            return "this is the peer port of node " + self.nodeId() + "; clients must connect to its client port";
         }
         if (!hello.getClusterId().equals(self.clusterId())) {
             return otherCluster(hello);
@@ -79,7 +80,7 @@ final class Doorkeeper {
             return otherMembers;
         }
         if (from == self.nodeId()) {
-            return "node id " + from + " is this node's own";
+            return "node id " + from + " is this node's own; each node needs a different nodeId";
         }
         if (!membership.peerAddresses().containsKey(from)) {
             return "node " + from + " is not a member; members are "
@@ -102,7 +103,7 @@ final class Doorkeeper {
             return wrong;
         }
         if (hello.getRole() != ConnectionRole.CLIENT) {
-            return "this is the client port of node " + self.nodeId() + "; peers connect to its peer port";
+            return "this is the client port of node " + self.nodeId() + "; peers must connect to its peer port";
         }
         if (!hello.getClusterId().isEmpty() && !hello.getClusterId().equals(self.clusterId())) {
             return otherCluster(hello);
@@ -114,7 +115,7 @@ final class Doorkeeper {
         return hello.getProtocolVersion() == ProtocolVersion.CURRENT
                 ? null
                 : "protocol version " + Integer.toUnsignedString(hello.getProtocolVersion())
-                        + " is not spoken here; this node speaks " + ProtocolVersion.CURRENT;
+                        + " is not supported; this node uses version " + ProtocolVersion.CURRENT;
     }
 
     private String otherCluster(Hello hello) {

@@ -21,11 +21,11 @@ import java.util.function.Supplier;
  */
 public final class KnownPeers {
     private static final String WAY_OUT =
-            "it has forgotten what it voted for, promised and acknowledged. Way out: stop that node and put its own folder"
-                    + " back, if there still is one (is its disk mounted?); else "
-                    + "run \"java -jar node.jar rejoin --conf FILE\" there, and start it again";
+            "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
+                    + " that node and check that its disk is mounted. If its own data directory is"
+                    + " gone, run \"tenure rejoin --conf FILE\" there. Then start it again";
 
-    private static final String OLD_COPY = " its data folder is an old copy that was put back, so " + WAY_OUT;
+    private static final String OLD_COPY = " its data directory was restored from an old copy, so " + WAY_OUT;
 
     private final SortedMap<Integer, KnownPeer> known = new TreeMap<>();
     /** Those that knew, when they connected last, that they have forgotten. */
@@ -100,22 +100,21 @@ public final class KnownPeers {
         boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
         if (isLate && (!sameFolder || isOlder(peer, before))) {
             // Whoever is alive says hello again.
-            return "node " + peer.id() + " may have started again since it said this";
+            return "node " + peer.id() + " may have restarted since it sent this handshake";
         }
         if (before != null && !sameFolder && !isRejoining) {
-            return "node " + peer.id() + " came with another data folder than before (incarnation "
-                    + Long.toHexString(peer.incarnation()) + ", before " + Long.toHexString(before.incarnation())
+            return "node " + peer.id() + " connected with a different data directory than before (incarnation "
+                    + Long.toHexString(peer.incarnation()) + ", previously " + Long.toHexString(before.incarnation())
                     + "), so " + WAY_OUT;
         }
         if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
-            return "node " + peer.id() + " has lost what it had acknowledged, or" + OLD_COPY;
+            return "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY;
         }
         if (sameFolder && isOlder(peer, before)) {
             // For good: once it has started often enough, its count would tell nothing any more.
             remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
-            return "node " + peer.id() + " came with boot count " + Long.toUnsignedString(peer.bootCount()) + " after "
-                    + Long.toUnsignedString(before.bootCount())
-                    + ":" + OLD_COPY;
+            return "node " + peer.id() + " connected with boot count " + Long.toUnsignedString(peer.bootCount())
+                    + ", but had already reached " + Long.toUnsignedString(before.bootCount()) + ":" + OLD_COPY;
         }
         if (isRejoining) {
             rejoining.add(peer.id());
@@ -126,8 +125,8 @@ public final class KnownPeers {
             remember(peer);
         }
         return isWaiting(peer)
-                ? "node " + peer.id() + " has a new data folder, which is let in once that is noted here for good: a"
-                        + " moment later"
+                ? "node " + peer.id()
+                        + " has a new data directory, and will be accepted as soon as this node has recorded that on disk"
                 : null;
     }
 

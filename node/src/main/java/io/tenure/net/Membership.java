@@ -23,9 +23,8 @@ public record Membership(
         if (stated.isEmpty() || stated.equals(members)) {
             return null;
         }
-        return "node " + peer + " has members " + stated + " in its settings, node " + self.nodeId() + " has " + members
-                + " in " + listedIn
-                + ": with two lists there could be two leaders. Way out: the same list on all nodes, the one that the cluster"
-                + " began with";
+        return "node " + peer + " has members " + stated + " in its settings, but node " + self.nodeId() + " has "
+                + members + " in " + listedIn + ". Two different lists could elect two leaders. To recover: give"
+                + " all nodes the list that the cluster was created with";
     }
 }

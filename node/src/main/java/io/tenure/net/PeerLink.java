@@ -191,8 +191,8 @@ final class PeerLink {
 
     private void tellOfOldProgram() {
         if (refusal.isEmpty()) {
-            refusal = "node " + peer + " runs a release that can't read format " + Format.LATEST
-                    + ", to which the log has switched: it gets nothing more until it is upgraded";
+            refusal = "node " + peer + " runs a version that can't read format " + Format.LATEST
+                    + ", to which the log was upgraded. It receives no more entries until you upgrade it";
             LOGGER.error("{}", refusal);
         }
     }
@@ -342,7 +342,7 @@ final class PeerLink {
     private void broke(String problem) {
         established = null;
         if (!closed) {
-            LOGGER.warn("lost the link to node {} at {}: {}", peer, address, problem);
+            LOGGER.warn("lost the connection to node {} at {}: {}", peer, address, problem);
             listener.lost(peer);
             asksWhetherGone = true;
             // At once, as whether somebody listens there tells a dead process from a broken link.
@@ -368,12 +368,12 @@ final class PeerLink {
         // Once for each problem, not for each attempt.
         problemTimes = Objects.equals(problem, lastProblem) ? problemTimes + 1 : 1;
         lastProblem = problem;
-        refusal = refused ? "no link to node " + peer + " at " + address + ": " + problem : "";
+        refusal = refused ? "can't connect to node " + peer + " at " + address + ": " + problem : "";
         if (refused && problemTimes == REFUSALS_LASTING) {
             // What is wrong is most likely wrong here, and stays so until somebody sees to it.
-            LOGGER.error("no link to node {} at {}: {}", peer, address, problem);
+            LOGGER.error("can't connect to node {} at {}: {}", peer, address, problem);
         } else if (problemTimes == 1) {
-            LOGGER.warn("no link to node {} at {}: {}; trying again", peer, address, problem);
+            LOGGER.warn("can't connect to node {} at {}: {}; retrying", peer, address, problem);
         }
         retryLater();
     }

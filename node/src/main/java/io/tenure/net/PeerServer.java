@@ -163,11 +163,11 @@ public final class PeerServer {
             try {
                 boolean taken = inbox.offer(from, codec.decode(from, frame));
                 if (!taken) {
-                    sparseLog.warn("dropped a message of node {}: it sends more than is taken", from);
+                    sparseLog.warn("dropped a message from node {}: it sends faster than this node can process", from);
                 }
             } catch (MalformedFrameException e) {
                 refused = true;
-                sparseLog.warn("closed the connection of node {}: {}", from, e.getMessage());
+                sparseLog.warn("closed the connection from node {}: {}", from, e.getMessage());
                 close(ctx.channel());
             }
         }
@@ -185,7 +185,7 @@ public final class PeerServer {
             if (cause instanceof FrameException) {
                 sparseLog.warn("closed the connection of {} from {}: {}", who, remote(ctx), cause.getMessage());
             } else {
-                LOGGER.debug("the connection of {} from {} broke: {}", who, remote(ctx), cause.toString());
+                LOGGER.debug("the connection of {} from {} failed: {}", who, remote(ctx), cause.toString());
             }
             close(ctx.channel());
         }

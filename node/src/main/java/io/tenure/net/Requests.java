@@ -149,7 +149,7 @@ final class Requests {
 
     private static String wrongWith(WatchRequest watch) {
         if (watch.getAfterIndex() < 0 || watch.getAfterIndex() == Long.MAX_VALUE) {
-            return "after_index " + watch.getAfterIndex() + " is no index of a log";
+            return "after_index " + watch.getAfterIndex() + " is not a valid log index";
         }
         if (watch.getUntilIndex() != 0 && watch.getUntilIndex() <= watch.getAfterIndex()) {
             return "until_index " + watch.getUntilIndex() + " is not above after_index " + watch.getAfterIndex();

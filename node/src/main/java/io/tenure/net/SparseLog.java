@@ -41,7 +41,7 @@ public final class SparseLog {
         long nowNanos = clock.nanoTime();
         if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
             if (leftOut > 0) {
-                logger.warn("{} more lines like those before were left out", leftOut);
+                logger.warn("{} similar log lines were suppressed", leftOut);
             }
             periodStartNanos = nowNanos;
             lines = 0;

@@ -17,9 +17,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "begin",
         description = {
-            "Lets a new cluster begin without a member that has never held anything.",
-            "A cluster elects its first leader once every member has been heard, as one that is still down might hold data that"
-                    + " the others lack. Only use this if you know that it holds none."
+            "Lets a new cluster elect its first leader without a member that has never run.",
+            "A new cluster waits for every member before its first election, because a member"
+                    + " that is down might have data that the others lack. Use this command only if you"
+                    + " know that the missing member has no data. Run it on a stopped node."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
@@ -28,7 +29,7 @@ final class BeginCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings, in YAML.")
+    @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings file (YAML).")
     private String conf;
 
     @Option(
@@ -36,7 +37,7 @@ final class BeginCommand implements Callable<Integer> {
             paramLabel = "ID",
             required = true,
             split = ",",
-            description = "Ids of members that never held anything, separated by commas.")
+            description = "The IDs of the members that have never stored data, separated by commas.")
     private List<Integer> without = new ArrayList<>();
 
     @Override
@@ -47,14 +48,15 @@ final class BeginCommand implements Callable<Integer> {
             if (id == settings.nodeId() || !members.contains(id)) {
                 throw new CommandLine.ParameterException(
                         spec.commandLine(),
-                        "--without " + id + ": not one of the other members, which are " + settings.peerIds());
+                        "--without " + id + ": this is not the ID of another member; the other members are "
+                                + settings.peerIds());
             }
         }
         new MembersFile(new FileDisk(), settings.nodeFolder(), settings.nodeId())
                 .noteEmpty(members, settings.source().fileName(), without);
         PrintWriter out = spec.commandLine().getOut();
-        out.println("node " + settings.nodeId() + " waits no more for members " + without
-                + " before it stands for election. Next: start it");
+        out.println("Node " + settings.nodeId() + " will no longer wait for members " + without
+                + " before it starts an election. Start the node now.");
         out.flush();
         return CommandLine.ExitCode.OK;
     }

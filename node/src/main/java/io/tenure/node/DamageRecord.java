@@ -24,9 +24,9 @@ final class DamageRecord {
         times = damage.place().equals(place) && !wasGood ? times + 1 : 1;
         place = damage.place();
         if (times > TIMES_MAX) {
-            throw new JournalException(damage.getMessage() + ". It was repaired " + TIMES_MAX
-                    + " times in a row and is damaged again: this disk does not keep what it is given. Way out: replace it,"
-                    + " and let the node come back as an empty member: node.jar rejoin");
+            throw new JournalException(damage.getMessage() + ". The data is corrupt again after " + TIMES_MAX
+                    + " repairs in a row, so the disk is unreliable. To recover: replace the"
+                    + " disk, run \"tenure rejoin --conf FILE\", and start the node");
         }
     }
 }

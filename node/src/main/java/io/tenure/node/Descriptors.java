@@ -35,12 +35,12 @@ final class Descriptors {
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
         if (most < wanted && tells) {
             LOGGER.warn(
-                    "limits.connectionsMax is {}, but this process may have only {} files and connections open (ulimit -n, or"
-                            + " LimitNOFILE of its unit): it takes {} connections of clients{}",
+                    "limits.connectionsMax is {}, but the limit on open files is {} (raise it with ulimit -n, or"
+                            + " LimitNOFILE in the systemd unit), so the node accepts only {} client connections{}",
                     wanted,
                     unix.getMaxFileDescriptorCount(),
                     most,
-                    listeners == 1 ? "" : " at each of its " + listeners + " listeners");
+                    listeners == 1 ? "" : " on each of its " + listeners + " listeners");
         }
         return Math.toIntExact(most);
     }

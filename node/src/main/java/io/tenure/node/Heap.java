@@ -55,8 +55,8 @@ final class Heap {
 
     /** What to do if keys and values don't fit. */
     static String tooSmall() {
-        return "the keys and values need more memory than the heap of " + (bytes() >> 20)
-                + " MiB has: start this node with a larger one (-Xmx), as large as that of the other members";
+        return "the keys and values do not fit in the heap of " + (bytes() >> 20)
+                + " MiB. Restart this node with a larger heap (-Xmx), as large as that of the other members";
     }
 
     private static long bytes() {

@@ -343,7 +343,7 @@ final class NodeAssembly {
         List<String> problems = notes.verify();
         if (!problems.isEmpty()) {
             LOGGER.warn(
-                    "Damaged: {}. The node repairs it from memory. The disk may be failing",
+                    "Corrupt data: {}. The node repairs it from memory. Check the disk, which may be failing",
                     String.join("; ", problems));
             logAgent.repairNotes(notes);
             logBell.ring();
@@ -352,7 +352,8 @@ final class NodeAssembly {
 
     /** What a copy says is in the journal's memory, too. */
     private void mendMetadata(String problems) {
-        LOGGER.warn("Damaged: {}. It is written again", problems);
+        LOGGER.warn(
+                "Corrupt data: {}. The node rewrites it from memory. Check the disk, which may be failing", problems);
         logAgent.mendMetadata();
         logBell.ring();
     }
@@ -362,11 +363,14 @@ final class NodeAssembly {
         boolean wasFull = before.isFull();
         raftBell.ring();
         if (space.isFull() && !wasFull) {
-            LOGGER.warn("{} (limits.diskReserveBytes, dataBytesMax): no writes until it has more; reads go on", space);
+            LOGGER.warn(
+                    "{} (limits.diskReserveBytes, dataBytesMax). This node accepts"
+                            + " no writes until you free disk space; reads continue",
+                    space);
         } else if (space.isScarce() && !before.isScarce()) {
             LOGGER.warn("{}", space);
         } else if ((wasFull || before.isScarce()) && !space.isFull() && !space.isScarce()) {
-            LOGGER.info("the disk of {} has room again: {} bytes", space.folder(), space.usableBytes());
+            LOGGER.info("the disk of {} has free space again: {} bytes", space.folder(), space.usableBytes());
         }
     }
 

@@ -42,20 +42,22 @@ final class NodeMetrics {
         NodeStatus status = assembly == null ? null : assembly.status().get();
         text.gauge(
                 "tenure_server_id",
-                "Who this is.",
+                "Always 1. The labels identify the node.",
                 1,
                 "server_id",
                 Integer.toString(settings.nodeId()),
                 "cluster_id",
                 settings.clusterId());
         text.gauge(
-                "tenure_server_has_leader", "Whether a leader is known.", one(status != null && status.leader() >= 0));
+                "tenure_server_has_leader",
+                "1 if this node knows a leader, otherwise 0.",
+                one(status != null && status.leader() >= 0));
         text.gauge(
                 "tenure_server_is_leader",
-                "Whether this node leads.",
+                "1 if this node is the leader, otherwise 0.",
                 one(status != null && status.role() == Role.LEADER));
-        text.gauge("tenure_repairing", "Whether damaged files are being mended.", one(isRepairing));
-        text.histogram("tenure_disk_wal_fsync_duration_seconds", "Forces of logs.txt.", forces);
+        text.gauge("tenure_repairing", "1 while this node repairs corrupt files, otherwise 0.", one(isRepairing));
+        text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", forces);
         text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
         addProcess(text);
         if (status != null) {
@@ -73,44 +75,49 @@ final class NodeMetrics {
     private static void addProcess(MetricText text) {
         text.gauge(
                 "process_start_time_seconds",
-                "Since 1970.",
+                "The start time of the process, as Unix time.",
                 ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             text.counter(
                     "process_cpu_seconds",
-                    "Processor time.",
+                    "The CPU time of the process.",
                     Math.max(0, system.getProcessCpuTime()) / NANOS_PER_SECOND);
         }
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             double seconds = Math.max(0, collector.getCollectionTime()) / MILLIS_PER_SECOND;
-            text.counter("tenure_gc_seconds", "Time of the garbage collectors.", seconds, "gc", collector.getName());
+            text.counter(
+                    "tenure_gc_seconds",
+                    "The time spent in each garbage collector.",
+                    seconds,
+                    "gc",
+                    collector.getName());
         }
     }
 
     private static void addLog(MetricText text, NodeStatus status, StateMachine store) {
-        text.gauge("tenure_server_term", "The present term.", status.term());
+        text.gauge("tenure_server_term", "The current Raft term.", status.term());
         text.gauge(
                 "tenure_server_proposals_pending",
-                "Entries that are not known to be committed.",
+                "The number of log entries above the commit index.",
                 status.lastIndex() - status.commitIndex());
         text.counter("tenure_server_proposals_committed", "The commit index.", status.commitIndex());
         text.counter("tenure_server_proposals_applied", "The applied index.", Math.max(0, store.appliedIndex()));
     }
 
     private static void addData(MetricText text, NodeStatus status, StateMachine store) {
-        text.gauge("tenure_mvcc_db_total_size_in_bytes", "Memory that keys and values take.", store.dataBytes());
+        text.gauge("tenure_mvcc_db_total_size_in_bytes", "The memory that keys and values use.", store.dataBytes());
         text.gauge(
                 "tenure_server_quota_backend_bytes",
-                "Memory that they may take.",
+                "The memory limit for keys and values.",
                 Math.min(store.dataBytesMax(), status.memory().dataBytesMax()));
-        text.gauge("tenure_keys", "Keys that this node holds.", store.size());
+        text.gauge("tenure_keys", "The number of keys on this node.", store.size());
         text.gauge(
                 "tenure_expiring_keys",
-                "Those of them that have a deadline.",
+                "The number of keys with a TTL.",
                 store.deadlines().size());
         text.gauge(
                 "tenure_disk_full",
-                "Whether the disk takes no writes, or only deletions.",
+                "1 if this node accepts no writes, or only deletions, for lack of disk space, otherwise 0.",
                 one(status.disk().isFull() || status.disk().isScarce()));
     }
 
@@ -119,37 +126,43 @@ final class NodeMetrics {
         int limbo = lease == null ? 0 : lease.limbo().size();
         text.gauge(
                 "tenure_lease_remaining_seconds",
-                "For how long this node may answer reads alone.",
+                "How much longer this node may serve reads under its lease.",
                 leftNanos / NANOS_PER_SECOND);
         text.gauge(
                 "tenure_limbo_keys",
-                "Keys that a new leader's lease does not cover yet.",
+                "The number of keys that a new leader's lease does not cover yet.",
                 limbo == Integer.MAX_VALUE ? Double.POSITIVE_INFINITY : limbo);
         for (RaftMeter.Gap cause : RaftMeter.Gap.values()) {
             text.counter(
                     "tenure_lease_gaps",
-                    "Times that this node's lease ended.",
+                    "How often this node's lease ended, by cause.",
                     meter.leaseGaps(cause),
                     "cause",
                     lower(cause));
         }
         text.histogram(
                 "tenure_old_lease_wait_seconds",
-                "From winning an election to the first commit, if an old lease had to run out.",
+                "The time from winning an election to the first commit, if an earlier leader's lease had to expire.",
                 meter.oldLeaseWaits());
-        text.histogram("tenure_clock_pause_seconds", "How late the timers of the core were served.", meter.lateness());
-        text.counter("tenure_server_leader_changes_seen", "Terms in which a leader was seen.", meter.leaderChanges());
+        text.histogram(
+                "tenure_clock_pause_seconds",
+                "How late this node's timers fired, which shows pauses of the JVM or the machine.",
+                meter.lateness());
+        text.counter(
+                "tenure_server_leader_changes_seen",
+                "The number of terms in which this node has seen a leader.",
+                meter.leaderChanges());
     }
 
     private void addPeers(MetricText text, RaftMeter meter) {
         text.counter(
                 "tenure_server_heartbeat_send_failures",
-                "Heartbeats for which there was no link, or no room on it.",
+                "Heartbeats that were not sent, because the connection was down or its queue was full.",
                 meter.heartbeatFailures());
         for (int member : settings.memberIds()) {
             text.counter(
                     "tenure_commit_closed_by",
-                    "Times that this member's disk completed a majority.",
+                    "How often each member's fsync completed a majority.",
                     meter.commitsClosedBy(member),
                     "node",
                     Integer.toString(member));
@@ -158,40 +171,44 @@ final class NodeMetrics {
             String to = Integer.toString(peer);
             text.counter(
                     "tenure_network_peer_sent_failures",
-                    "Requests for which there was no link, or no room on it.",
+                    "Requests to a peer that were not sent, because the connection was down or its queue was full.",
                     meter.sendFailuresTo(peer),
                     "To",
                     to);
             text.histogram(
-                    "tenure_network_peer_round_trip_time_seconds", "Pings, one in two seconds.", durations, "To", to);
+                    "tenure_network_peer_round_trip_time_seconds",
+                    "The round-trip time of a ping that is sent to each peer every 2 seconds.",
+                    durations,
+                    "To",
+                    to);
         });
     }
 
     private static void addClients(MetricText text, GatewayMeter meter) {
         text.counter(
                 "tenure_server_proposals_failed",
-                "Writes that the leader refused, or whose outcome it could not tell.",
+                "Writes that the leader refused, or whose outcome it could not determine.",
                 meter.failedWrites());
         text.counter("tenure_mvcc_put", "Values that this node was asked to write as leader.", meter.sets());
-        text.counter("tenure_mvcc_delete", "Keys that it was asked to delete.", meter.deletes());
-        text.counter("tenure_mvcc_txn", "Transactions, which all writes but plain ones are.", meter.transactions());
+        text.counter("tenure_mvcc_delete", "Keys that this node was asked to delete as leader.", meter.deletes());
         text.counter(
-                "tenure_watch_resyncs",
-                "Watchers who were told that the log does not reach back to their place.",
-                meter.watchResyncs());
+                "tenure_mvcc_txn",
+                "Transactions that this node received as leader. Every write other than a plain SET is a transaction.",
+                meter.transactions());
+        text.counter("tenure_watch_resyncs", "Watches whose position was no longer in the log.", meter.watchResyncs());
         text.counter(
                 "tenure_network_client_grpc_received_bytes",
-                "On the client and Redis ports; the name is etcd's.",
+                "Bytes received on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
                 meter.traffic().receivedBytes());
         text.counter(
                 "tenure_network_client_grpc_sent_bytes",
-                "On the client and Redis ports; the name is etcd's.",
+                "Bytes sent on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
                 meter.traffic().sentBytes());
         for (Outcome outcome : Outcome.values()) {
             if (outcome != Outcome.UNRECOGNIZED && outcome != Outcome.OUTCOME_UNSPECIFIED) {
                 text.counter(
                         "tenure_requests",
-                        "Answers to clients, forwarding nodes among them.",
+                        "Responses to clients and to forwarding nodes, by outcome.",
                         meter.replies(outcome),
                         "outcome",
                         lower(outcome));
@@ -207,7 +224,7 @@ final class NodeMetrics {
                     long reads = meter.reads(mode, end);
                     text.counter(
                             "tenure_reads",
-                            "Reads and pages of scans.",
+                            "Reads and scan pages, by read mode and outcome.",
                             reads,
                             "mode",
                             lower(mode),
@@ -217,30 +234,30 @@ final class NodeMetrics {
                 }
             }
         }
-        text.counter("tenure_mvcc_range", "Reads and pages of scans, of any mode and outcome.", all);
+        text.counter("tenure_mvcc_range", "Reads and scan pages, of any mode and outcome.", all);
     }
 
     private void addWrites(MetricText text, FlightRecorder recorder) {
         text.histogram(
                 "tenure_write_duration_seconds",
-                "From reading a write to its answer, of those that were done.",
+                "The time from reading a successful write request to its response.",
                 recorder.writes());
         for (int member : settings.memberIds()) {
             text.counter(
                     "tenure_slow_writes",
-                    "Of the slowest hundredth, by the member whose disk completed the majority.",
+                    "The slowest 1% of the timed writes, by the member whose fsync completed the majority.",
                     recorder.closedBy(member),
                     "closed_by",
                     Integer.toString(member));
         }
         String name = "tenure_slow_write_seconds";
-        String help = "Where the time of the slowest hundredth went.";
+        String help = "The time that the slowest 1% of the timed writes spent in each stage.";
         text.counter(name, help, recorder.queueNanos() / NANOS_PER_SECOND, "stage", "queue");
         text.counter(name, help, recorder.commitNanos() / NANOS_PER_SECOND, "stage", "commit");
         text.counter(name, help, recorder.applyNanos() / NANOS_PER_SECOND, "stage", "apply");
         text.counter(
                 "tenure_slow_write_own_force_seconds",
-                "For how much of their commit this node's own disk did not have them.",
+                "The part of the slow writes' commit time during which this node's own fsync had not finished.",
                 recorder.ownForceNanos() / NANOS_PER_SECOND);
     }
 

@@ -167,8 +167,8 @@ final class NodeRun implements AutoCloseable {
         tellOfRoom(assembly.store());
         if (self.rejoining()) {
             LOGGER.warn(
-                    "node {} has forgotten what it voted for and promised: it rejoins, and gives no vote until every other"
-                            + " member has answered it and it has caught up with the leader",
+                    "node {} is rejoining, because it has lost its votes and lease promises. It will not vote"
+                            + " until every other member has responded and it has caught up with the leader",
                     settings.nodeId());
         }
     }
@@ -209,7 +209,8 @@ final class NodeRun implements AutoCloseable {
     private static void tellOfRoom(StateMachine store) {
         long left = store.dataBytesMax() - store.dataBytes();
         LOGGER.info(
-                "keys and values take {} MiB of memory, and may take {}: that is room for {} more keys of {} bytes with values of {}",
+                "keys and values use {} MiB of memory, and the limit is {} MiB: that"
+                        + " leaves space for {} more keys of {} bytes with values of {} bytes",
                 store.dataBytes() >> 20,
                 store.dataBytesMax() >> 20,
                 Math.max(0, left) / store.addedBytes(USUAL_KEY_BYTES, USUAL_VALUE_BYTES),
@@ -291,9 +292,9 @@ final class NodeRun implements AutoCloseable {
             assembly.resign(TimeUnit.MILLISECONDS.toNanos(HANDOVER_MILLIS_MAX))
                     .get(RESIGN_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOGGER.warn("leadership was not handed over within {} ms; stopping all the same", RESIGN_MILLIS_MAX);
+            LOGGER.warn("the leadership transfer did not finish within {} ms; stopping anyway", RESIGN_MILLIS_MAX);
         } catch (ExecutionException e) {
-            LOGGER.warn("leadership could not be handed over; stopping all the same", e.getCause());
+            LOGGER.warn("the leadership transfer failed; stopping anyway", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -379,7 +380,7 @@ final class NodeRun implements AutoCloseable {
 
         private void tell(Input hint) {
             if (completions.hasRoomFor(RaftRings.COMPLETIONS_RESERVED) && !completions.offer(hint)) {
-                LOGGER.debug("no room to tell of {}", hint);
+                LOGGER.debug("dropped the hint {}: the queue is full", hint);
             }
         }
     }

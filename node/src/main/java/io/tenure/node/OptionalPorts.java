@@ -48,7 +48,8 @@ final class OptionalPorts {
             LOGGER.info("listens on {} ({})", address, key);
         } else {
             LOGGER.warn(
-                    "listens on {} ({}) without passwords or TLS: whoever reaches this port can read, write and delete every key",
+                    "listens on {} ({}) without passwords or TLS: anyone who can"
+                            + " reach this port can read, write and delete every key",
                     address,
                     key);
         }

@@ -324,8 +324,8 @@ final class RaftAgent implements Stage {
                         event.term());
             case COMMITS_NOTHING ->
                 LOGGER.warn(
-                        "leadership given up in term {}: writes wait, but no majority has acknowledged any for long, though"
-                                + " heartbeats arrive. Are large packets lost on the way (MTU)?",
+                        "stepped down as leader in term {}: heartbeats arrive, but no majority has acknowledged the"
+                                + " pending writes for a long time. Check whether the network drops large packets (MTU)",
                         event.term());
             case AWAITS_MEMBERS -> logAwaited(raft.awaitedMembers());
             default -> {
@@ -340,9 +340,9 @@ final class RaftAgent implements Stage {
         if (awaitedTimes >= AWAITED_TIMES_MIN && !members.equals(awaited)) {
             awaited = members;
             LOGGER.warn(
-                    "no leader yet: this node holds no data, and members {} have not been heard of. They may hold some, so"
-                            + " start them. Has one of them never held any? Then stop this node, run"
-                            + " \"java -jar node.jar begin --conf FILE --without ID\", and start it again",
+                    "no leader yet: this node has no data, and members {} have not responded. Start them,"
+                            + " because they may have data. If one of them has never stored any, you can instead stop"
+                            + " this node, run \"tenure begin --conf FILE --without ID\", and start it again",
                     members);
         }
     }

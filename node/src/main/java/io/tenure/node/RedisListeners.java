@@ -63,8 +63,7 @@ final class RedisListeners {
             CompletableFuture.allOf(drained).get(DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             LOGGER.warn(
-                    "some Redis clients have not had their answers within {} ms; stopping all the same",
-                    DRAIN_MILLIS_MAX);
+                    "some Redis clients did not receive their replies within {} ms; stopping anyway", DRAIN_MILLIS_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -52,7 +52,9 @@ final class Rehearsals {
             new ServingRehearsal().play();
             played++;
         } catch (RuntimeException | Error e) {
-            LOGGER.warn("no rehearsal, so this node may be slow when it first leads: {}", e.toString());
+            LOGGER.warn(
+                    "the JIT warm-up failed, so this node may be slow when it first becomes the leader: {}",
+                    e.toString());
             played = TIMES;
         }
         if (played < TIMES) {

@@ -23,9 +23,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rejoin",
         description = {
-            "Has a stopped node begin anew, after its folder was lost, damaged beyond repair, or replaced by an old copy.",
-            "Keeps the old folder under another name. Once started, the node fetches everything from the leader; it votes"
-                    + " again when it has caught up and every other member has answered it."
+            "Prepares a stopped node to rejoin its cluster empty, after its data directory"
+                    + " was lost, corrupted beyond repair, or replaced by an old copy.",
+            "The old data directory is kept under another name. When you start the"
+                    + " node, it fetches all data from the leader. It votes again once it"
+                    + " has caught up and every other member has responded to it."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
@@ -40,7 +42,7 @@ final class RejoinCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings, in YAML.")
+    @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings file (YAML).")
     private String conf;
 
     RejoinCommand(Disk disk, RandomGenerator random) {
@@ -64,7 +66,8 @@ final class RejoinCommand implements Callable<Integer> {
                     .refuse(
                             "members",
                             settings.members().size() + " of them",
-                            "the others are no majority, so no leader could bring this node what it would have lost",
+                            "a rejoin needs the other members to be a majority, so that"
+                                    + " they can elect a leader to fetch the data from",
                             MEMBERS_MIN + " members or more");
         }
         String folder = settings.nodeFolder();
@@ -72,16 +75,17 @@ final class RejoinCommand implements Callable<Integer> {
                 .check(settings.memberIds(), settings.source().fileName());
         String old = begin(disk, settings, random, SettingsTiming.LEASE_MILLIS_MAX);
         PrintWriter out = spec.commandLine().getOut();
-        out.println("node " + settings.nodeId() + " of cluster " + settings.clusterId() + " begins anew in "
-                + FileNames.inFull(folder));
+        out.println("Node " + settings.nodeId() + " of cluster " + settings.clusterId()
+                + " will rejoin with an empty data directory: " + FileNames.inFull(folder));
         out.println(
                 old == null
-                        ? "there was no folder before"
-                        : "the folder that was there is kept as " + FileNames.inFull(old));
-        out.println("next: start the node, with all other members running. It votes again once each of them has"
-                + " answered it, it has caught up with the leader, and " + SettingsTiming.LEASE_MILLIS_MAX / 1000
-                + " s have passed; its log then says \"has rejoined\".");
-        out.println("until then let no other member rejoin, unless fewer than half of the members do");
+                        ? "There was no previous data directory."
+                        : "The previous data directory is kept as " + FileNames.inFull(old));
+        out.println("Next, start the node while all other members are running. It votes again once"
+                + " each of them has responded, it has caught up with the leader, and "
+                + SettingsTiming.LEASE_MILLIS_MAX / 1000 + " s have passed. It then logs \"has rejoined\".");
+        out.println(
+                "Until then, do not rejoin another member, unless fewer than half of the members would be rejoining.");
         out.flush();
         return CommandLine.ExitCode.OK;
     }

@@ -48,9 +48,9 @@ final class RepairAssembly {
                         lastIndex));
         if (settings.members().size() == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
             repair.close();
-            throw new JournalException("Damaged: " + repair.problems().get(0)
-                    + ". This node is the only member, so nobody has a good copy. Way out: put a backup of the folder in its"
-                    + " place");
+            throw new JournalException("Corrupt data: " + repair.problems().get(0)
+                    + ". This node is the only member, so no peer has an intact copy."
+                    + " To recover: restore the data directory from a backup");
         }
         if (settings.members().size() > 1) {
             forgetTime(settings, seams, repair);

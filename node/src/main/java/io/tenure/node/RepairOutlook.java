@@ -50,37 +50,38 @@ record RepairOutlook(Need need, long lowestSnapshotIndex, List<RepairPeer> peers
     private String answer(RepairPeer peer) {
         RepairMessage.Reply refusal = peer.refusal();
         if (refusal == null) {
-            return peer.unanswered() > 0 ? "no answer yet" : "has not been asked yet";
+            return peer.unanswered() > 0 ? "no response yet" : "has not been asked yet";
         } else if (refusal.copy().damaged() && refusal.copy().repairing()) {
-            return "its copy is damaged, too";
+            return "its copy is corrupt too";
         } else if (need instanceof Need.Majority) {
             return refusal.copy().repairing()
-                    ? "repairs its own files"
-                    : refusal.copy().damaged() ? "has not rejoined yet" : "goes on";
+                    ? "is repairing its own files"
+                    : refusal.copy().damaged() ? "has not rejoined yet" : "is healthy";
         } else if (!(need instanceof Need.Entries entries)) {
-            return "has no snapshot that reaches so far";
+            return "has no snapshot that is recent enough";
         } else if (!peer.lacksEntries()) {
-            return "has an entry there, but nothing proves that it is the one that stood here";
+            return "has an entry at that index, but it can't be verified as the same entry";
         } else {
             return refusal.copy().snapshotIndex() >= entries.firstIndex()
                     ? "has only a snapshot, up to entry " + refusal.copy().snapshotIndex()
-                            + ", and this node's log goes on" + " to entry " + lowestSnapshotIndex
-                    : "its log ends before";
+                            + ", and this node's log continues to entry " + lowestSnapshotIndex
+                    : "its log ends before that entry";
         }
     }
 
     /** Why waiting is in vain, for people. */
     String reason() {
         return need instanceof Need.Majority
-                ? "What else stood there may have been acknowledged, and too few members are left that could know it: "
+                ? "The lost data may include acknowledged writes, and too few intact members are left to restore them: "
                         + answers()
-                : "No member can give " + wanted() + ": " + answers();
+                : "No member can provide " + wanted() + ": " + answers();
     }
 
     /** What is wanted, for people. */
     String wanted() {
         if (need instanceof Need.Majority) {
-            return "a majority of others that go on with whole files, as nothing here tells what else it had acknowledged";
+            return "a majority of other members with intact files, because this"
+                    + " node can't determine which writes it had acknowledged";
         }
         if (need instanceof Need.Entries entries) {
             return entries.firstIndex() == entries.lastIndex()

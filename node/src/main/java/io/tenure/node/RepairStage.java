@@ -119,7 +119,7 @@ final class RepairStage implements Stage {
         if (repair.isDone()) {
             finished = true;
             repair.close();
-            LOGGER.info("all damage is repaired");
+            LOGGER.info("all corrupt data is repaired");
             done.run();
             return 0;
         }
@@ -144,7 +144,8 @@ final class RepairStage implements Stage {
         if (now - tellAgainNanos >= 0) {
             tellAgainNanos = now + TELL_AGAIN_NANOS;
             LOGGER.warn(
-                    "repairs itself from its peers, and takes no part until then: {}. Wants {}; {}",
+                    "this node is repairing its files from its peers, and serves"
+                            + " no requests until it is done: {}. It needs {}; {}",
                     problems(),
                     outlook().wanted(),
                     outlook().answers());
@@ -166,12 +167,12 @@ final class RepairStage implements Stage {
         if (!toldFull) {
             toldFull = true;
             askAtNanos = now + ROOM_PAUSE_NANOS;
-            LOGGER.warn("the disk has no room for what is repaired: waits until there is more");
+            LOGGER.warn("the repair is waiting for free disk space");
         } else if (now - askAtNanos >= 0) {
             askAtNanos = now + ROOM_PAUSE_NANOS;
             toldFull = !repair.goOn();
             if (!toldFull) {
-                LOGGER.info("the disk has room again: goes on with the repair");
+                LOGGER.info("the disk has free space again; the repair continues");
                 askAtNanos = now;
             }
         }
@@ -184,8 +185,8 @@ final class RepairStage implements Stage {
         }
         RepairPeer peer = peers.get(at);
         if (areGone() && repair.dropCovered()) {
-            LOGGER.info(
-                    "dropped the oldest log files: one is damaged, no peer has its entries, and the snapshot holds them");
+            LOGGER.info("dropped the oldest log segments: one is corrupt and no peer"
+                    + " has its entries, but the snapshot covers them");
             onProgress(peer, now);
         } else if (sender.send(peer.id, request(need()))) {
             peer.onAsked(now);
@@ -258,19 +259,19 @@ final class RepairStage implements Stage {
             hopelessSinceNanos = now;
         } else if (now - hopelessSinceNanos >= HOPELESS_NANOS
                 && peers.stream().allMatch(peer -> peer.hasRefusedAfter(hopelessSinceNanos))) {
-            throw new JournalException("Damaged: " + problems() + ". " + outlook.reason()
-                    + ". Nothing was cut. Way out: put an intact copy of the damaged file back" + whereTo()
+            throw new JournalException("Corrupt data: " + problems() + ". " + outlook.reason()
+                    + ". Nothing was truncated. To recover: restore an intact copy of the corrupt file" + whereTo()
                     + copiesHere()
-                    + " (\"rejoin\" is no way out: it gets its entries from the same members.)");
+                    + " (\"tenure rejoin\" does not help, because it fetches the entries from the same members.)");
         }
     }
 
     /** Who lacks what nobody can tell needs its own copy; what is known to be lacking one copy brings to all. */
     private String whereTo() {
         return need() instanceof Need.Majority
-                ? ", on each member whose copy is damaged until a majority goes on, and start these nodes again."
-                : ", from a backup of this folder or of the folder of a member whose copy is damaged, too, and start that"
-                        + " node again; the others repair themselves from it.";
+                ? " on the members whose copy is corrupt, until a majority is intact, and restart those nodes."
+                : " from a backup, on this node or on another member whose copy is corrupt,"
+                        + " and restart that node. The others repair themselves from it.";
     }
 
     /** A rotation by mistake leaves the log under another name. */
@@ -279,8 +280,8 @@ final class RepairStage implements Stage {
             List<String> copies = repair.source().copies();
             return copies.isEmpty()
                     ? ""
-                    : " In this folder lies " + String.join(", ", copies)
-                            + ": if that is the log, give it its name back.";
+                    : " The data directory also contains " + String.join(", ", copies)
+                            + ". If that is the log, rename it back.";
         } catch (IOException e) {
             LOGGER.warn("can't look for copies of the log", e);
             return "";
@@ -351,7 +352,7 @@ final class RepairStage implements Stage {
         peer.onWord(reply);
         if (peers.stream().filter(RepairPeer::goesOn).count() > (peers.size() + 1) / 2) {
             LOGGER.warn(
-                    "a majority goes on without what this node has lost ({}): it forgets that, and rejoins",
+                    "a majority of the members is intact, so this node discards what it has lost ({}) and rejoins",
                     problems());
             repair.forget();
             onProgress(peer, now);

@@ -102,7 +102,7 @@ final class ScrubStage implements Stage {
         if (first || now - toldNanos >= TELL_AGAIN_NANOS) {
             toldNanos = now;
             LOGGER.info(
-                    "scrub: all files are good (pass {} since the start; {} KiB in {} ms)",
+                    "scrub: all files are intact (pass {} since the start; {} KiB in {} ms)",
                     passes.get(),
                     scrub.bytes() >> 10,
                     TimeUnit.NANOSECONDS.toMillis(tookNanos));

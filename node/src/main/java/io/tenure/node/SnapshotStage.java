@@ -157,7 +157,7 @@ final class SnapshotStage implements Stage {
 
     private void checkRoom() throws IOException {
         if (disk.usableBytes(folder) < leftBytesMin) {
-            throw new DiskFullException("the disk is full but for its reserve");
+            throw new DiskFullException("the disk has no free space beyond its reserve");
         }
     }
 
@@ -230,8 +230,8 @@ final class SnapshotStage implements Stage {
         SnapshotHeader header = Snapshots.readInstalled(disk, folder, new Loading(filling));
         if (header.last().index() < loading.last().index()) {
             throw new JournalFailure(
-                    folder + ": the snapshot ends at " + header.last() + ", one at " + loading.last()
-                            + " was installed",
+                    folder + ": the snapshot ends at " + header.last() + ", but the installed one ended at "
+                            + loading.last(),
                     null);
         }
         loading = null;

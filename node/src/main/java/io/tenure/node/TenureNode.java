@@ -161,7 +161,7 @@ public final class TenureNode implements NodeProcess {
 
     /** Ends the run, and has the files repaired. */
     private void repair(DamagedException damage) {
-        LOGGER.error("{}. This node tries to mend that by itself", damage.getMessage());
+        LOGGER.error("{}. This node will try to repair it", damage.getMessage());
         run.close();
         if (failure.get() != null) {
             return; // The disk has failed, too, which is the end.
@@ -192,7 +192,10 @@ public final class TenureNode implements NodeProcess {
         run.close();
         long now = clock.nanoTime();
         if (toldOfNoRoomNanos == null || now - toldOfNoRoomNanos >= TELL_AGAIN_NANOS) {
-            LOGGER.warn("node {} starts as soon as its disk has room: {}", settings.nodeId(), refused.getMessage());
+            LOGGER.warn(
+                    "node {} will start as soon as its disk has free space: {}",
+                    settings.nodeId(),
+                    refused.getMessage());
             toldOfNoRoomNanos = now;
         }
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(now - attemptSinceNanos);

@@ -24,8 +24,8 @@ record TransactionRules(int valueBytesMax, int self, List<Integer> members, Memb
                 : "nodes "
                         + behind.subList(0, last).stream().map(String::valueOf).collect(Collectors.joining(", "))
                         + " and " + behind.get(last) + " are";
-        return "deletes, conditions, counters, transactions and bytes that are no UTF-8 are refused until " + who
-                + " upgraded, and started without formatMax: " + Format.FIRST;
+        return "deletes, conditions, counters, transactions and binary (non-UTF-8) data are refused until " + who
+                + " upgraded and started without formatMax: " + Format.FIRST;
     }
 
     private int allowedBy(int member) {

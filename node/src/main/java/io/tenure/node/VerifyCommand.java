@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 /** {@code node.jar verify}: reads all that a stopped node has on disk, reports, changes nothing. */
 @Command(
         name = "verify",
-        description =
-                "Reads everything in the folder of a stopped node, reports, changes nothing. Exits with 1 on damage.",
+        description = "Verifies all files in the data directory of a stopped node, and changes nothing. The last"
+                + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false)
@@ -29,7 +29,7 @@ final class VerifyCommand implements Callable<Integer> {
             names = "--data",
             paramLabel = "DIR",
             required = true,
-            description = "The node's folder, such as assignment/logs_node_0.")
+            description = "The node's data directory, such as /var/lib/tenure/logs_node_0.")
     private String folder;
 
     VerifyCommand(Disk disk) {
@@ -46,9 +46,9 @@ final class VerifyCommand implements Callable<Integer> {
         JournalCheck.Report report = JournalCheck.check(disk, folder);
         PrintWriter out = spec.commandLine().getOut();
         out.println(folder + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
-                + report.textBytes() + ", proven to index " + report.mark());
+                + report.textBytes() + ", last synced index " + report.mark());
         report.notes().forEach(note -> out.println("note: " + note));
-        report.problems().forEach(problem -> out.println("damage: " + problem));
+        report.problems().forEach(problem -> out.println("corrupt: " + problem));
         out.println(report.isDamaged() ? "damaged" : "good");
         out.flush();
         return report.isDamaged() ? Main.REFUSED : CommandLine.ExitCode.OK;

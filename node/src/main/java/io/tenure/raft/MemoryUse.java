@@ -24,8 +24,8 @@ public record MemoryUse(long dataBytes, long dataBytesMax, int node) {
     /** For a person. */
     @Override
     public String toString() {
-        return "the memory of node " + node + " has room for " + Math.max(0, dataBytesMax) / MIB
-                + " MiB of keys and values, and they take " + dataBytes / MIB
-                + ": writes that add to them are refused; a larger heap (-Xmx) on each such node helps, and so does deleting keys";
+        return "the memory of node " + node + " is full: keys and values use " + dataBytes / MIB
+                + " MiB, and its limit is " + Math.max(0, dataBytesMax) / MIB
+                + " MiB. Writes that add data are refused. Delete keys, or give each such node a larger heap (-Xmx)";
     }
 }

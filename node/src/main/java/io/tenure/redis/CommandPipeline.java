@@ -211,7 +211,7 @@ final class CommandPipeline {
         String name = request.word(0);
         // A web page can have a browser send a request here, whose body would be taken for commands.
         return name.equals("post") || name.equals("host:")
-                ? lastWords("ERR this is the port for Redis clients, not that for HTTP")
+                ? lastWords("ERR this is the Redis port, not the HTTP port")
                 : port.commands().plan(session, request);
     }
 

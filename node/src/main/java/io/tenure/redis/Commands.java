@@ -76,7 +76,7 @@ final class Commands {
         }
         if (command == null) {
             return new CommandException("ERR unknown command '" + request.shown(0)
-                    + "'; Tenure keeps strings only, and COMMAND LIST names what it has");
+                    + "'; Tenure stores only strings, and COMMAND LIST shows the supported commands");
         }
         if (!command.takes(request)) {
             return CommandException.wrongCount(command.name());

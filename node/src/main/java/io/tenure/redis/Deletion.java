@@ -60,7 +60,7 @@ final class Deletion {
     <R extends Result> R expect(Class<R> kind, Result result) {
         if (result instanceof Result.Failed failed) {
             throw hasBegun
-                    ? new CommandException("UNKNOWN some of the keys are deleted; of the rest: " + failed.reason())
+                    ? new CommandException("UNKNOWN some of the keys were deleted; for the rest: " + failed.reason())
                     : CommandException.of(session, failed);
         }
         return kind.cast(result);

@@ -137,7 +137,8 @@ final class Keyspace {
                 Request.parseInteger(request.bytes(1)).orElseThrow(() -> new CommandException("ERR invalid cursor"));
         ByteString start = cursor == 0 ? span.getStart() : cursors.use(cursor);
         if (start == null) {
-            throw new CommandException("ERR invalid cursor: it is of another node, or too old; begin again with 0");
+            throw new CommandException(
+                    "ERR invalid cursor: it belongs to another node, or has expired; restart the scan with cursor 0");
         }
         Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
         if (span.hasEnd() && order.compare(start, span.getEnd()) >= 0) {

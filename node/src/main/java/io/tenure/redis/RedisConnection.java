@@ -212,16 +212,16 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     }
 
     private void onStall() {
-        port.sparseLog().warn("closed the connection of a Redis client from {}: it does not read", remoteAddress());
+        port.sparseLog().warn("closed Redis connection {}: the client is not reading its replies", remoteAddress());
         close();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            LOGGER.debug("the connection of a Redis client from {} broke: {}", remoteAddress(), cause.toString());
+            LOGGER.debug("Redis connection {} failed: {}", remoteAddress(), cause.toString());
         } else {
-            port.sparseLog().warn("closed the connection of a Redis client from {}", remoteAddress(), cause);
+            port.sparseLog().warn("closed Redis connection {}", remoteAddress(), cause);
         }
         close();
     }

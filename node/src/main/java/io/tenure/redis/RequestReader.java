@@ -171,7 +171,8 @@ final class RequestReader {
         }
         int end = in.readerIndex() + scanned;
         if (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
-            throw new ProtocolException("a bulk string is longer than its length says; count bytes, not letters");
+            throw new ProtocolException(
+                    "a bulk string is longer than its declared length; count bytes, not characters");
         }
         scanned += 2;
         bytesLeft = 0;

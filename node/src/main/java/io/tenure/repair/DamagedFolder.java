@@ -85,7 +85,7 @@ final class DamagedFolder {
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         if (metadataLost) {
-            problems.add(folder.path() + '/' + MetadataFiles.NAME + ": no copy is left that is good");
+            problems.add(folder.path() + '/' + MetadataFiles.NAME + ": no intact copy is left");
         }
         if (snapshotProblem != null) {
             problems.add(snapshotProblem);

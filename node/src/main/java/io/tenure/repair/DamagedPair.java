@@ -129,14 +129,13 @@ final class DamagedPair implements SegmentScan.Findings {
         result = found;
         long last = pair.last();
         if (rolled && last > 0 && whole().lastIndex() != last) {
-            throw new JournalException("Damaged: " + text + " holds entries up to "
-                    + whole().lastIndex() + ", though the next file begins with entry " + (last + 1)
-                    + ". Nothing was changed. " + JournalException.WAY_OUT);
+            throw new JournalException("Corrupt data: " + text + " contains entries up to " + whole().lastIndex()
+                    + ", though the next file begins with entry " + (last + 1) + ". Nothing was changed. "
+                    + JournalException.WAY_OUT);
         }
         if (rolled && last == 0 && result.isEndLost()) {
-            throw new JournalException("Damaged: the disk can't read all of " + text
-                    + ", and nothing tells how many entries it holds. Nothing was changed. "
-                    + JournalException.WAY_OUT);
+            throw new JournalException("Corrupt data: the disk can't read all of " + text
+                    + ", and its number of entries is unknown. Nothing was changed. " + JournalException.WAY_OUT);
         }
     }
 }

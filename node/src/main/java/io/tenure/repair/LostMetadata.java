@@ -31,8 +31,9 @@ import java.util.List;
 public record LostMetadata(long incarnation, HardState hardState, boolean othersLead, long lastIndex) {
     private static final int PIECE_BYTES = 1 << 16;
     private static final String NO_LEADER =
-            "with fewer than three members no other one can lead and bring it back. Nothing was changed. Way out: put a backup of"
-                    + " the folder in its place. What can still be read, here and there, is plain text";
+            "with fewer than three members, the others can't elect a leader to restore it. Nothing"
+                    + " was changed. To recover: restore the data directory from a backup. The log and"
+                    + " snapshot files that are still readable, on any member, are plain text";
 
     /** Once something was cut, as it had never been committed, or a snapshot took its place. */
     LostMetadata withoutLastIndex() {
@@ -85,8 +86,8 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
      */
     private Metadata newMetadata(Identity identity, DamagedFolder scan) throws IOException {
         if (hardState.rejoining() && !othersLead) {
-            throw new JournalException("Damaged: both copies of the metadata in " + scan.folder.path()
-                    + ". What this node has voted for is lost, and " + NO_LEADER);
+            throw new JournalException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+                    + ". This node's vote is lost, and " + NO_LEADER);
         }
         Metadata metadata = Metadata.first(identity, incarnation)
                 .withHardState(hardState)
@@ -146,8 +147,8 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     private static JournalException undecided(LogFolder folder, String text) {
-        return new JournalException("Damaged: both copies of the metadata in " + folder.path()
-                + ", and with them where " + text + " begins. Nothing was changed. " + JournalException.WAY_OUT);
+        return new JournalException("Corrupt data: both copies of the metadata in " + folder.path()
+                + ", so the first index of " + text + " is unknown. Nothing was changed. " + JournalException.WAY_OUT);
     }
 
     /**
@@ -172,8 +173,8 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
             return false;
         }
         if (!othersLead) {
-            throw new JournalException("Damaged: the disk can't read " + pair.text + " from byte " + kept.textBytes()
-                    + " on. What stood there may have been acknowledged, and " + NO_LEADER);
+            throw new JournalException("Corrupt data: the disk can't read " + pair.text + " from byte "
+                    + kept.textBytes() + " on. That part may contain acknowledged writes, and " + NO_LEADER);
         }
         return true;
     }

@@ -79,7 +79,7 @@ final class PairRewrite implements SegmentScan.Findings {
     public void damage(long line, long entryIndex, String problem) throws IOException {
         Replacement replacement = replacements.get(entryIndex);
         if (replacement == null) {
-            throw new IOException(problem + ": found just now");
+            throw new IOException(problem + ": found during the repair");
         }
         mark = replacement.mark();
         append(replacement.entry());

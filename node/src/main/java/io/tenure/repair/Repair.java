@@ -182,7 +182,7 @@ public final class Repair implements AutoCloseable {
                 taken += entries.size();
             }
             if (taken > 0) {
-                LOGGER.warn("took {} entries that the log lacked from {}, a copy beside it", taken, name);
+                LOGGER.warn("restored {} missing log entries from {}, a copy in the data directory", taken, name);
             }
         }
     }

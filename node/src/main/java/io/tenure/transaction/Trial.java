@@ -281,7 +281,7 @@ public final class Trial {
         long from = step.hasMillisFromNow() ? nowMillis : present;
         long millis = step.hasMillisFromNow() ? step.getMillisFromNow() : step.getMillisLater();
         if (millis > Long.MAX_VALUE - from) {
-            throw new TooLargeException("a deadline beyond " + Long.MAX_VALUE + " ms");
+            throw new TooLargeException("the expiry time is later than the maximum of " + Long.MAX_VALUE + " ms");
         }
         boolean isNoSooner = step.hasMillisLater() && millis >= 0;
         return isNoSooner || from + millis > nowMillis ? from + millis : -1;

@@ -276,7 +276,7 @@ public final class CrashDisk implements Disk {
     public Closeable lock(String folder) throws IOException {
         step("lock");
         if (locked) {
-            throw new IOException(folder + " is in use by process 1: only one node can use a folder");
+            throw new IOException(folder + " is in use by process 1: only one node can use a data directory");
         }
         locked = true;
         return () -> locked = false;

@@ -32,7 +32,8 @@ class QuotaDiskTest {
             ByteBuffer tooMuch = ByteBuffer.allocate(50);
             assertThatThrownBy(() -> file.write(60, tooMuch))
                     .isInstanceOf(DiskFullException.class)
-                    .hasMessageEndingWith("logs.txt: its folder may hold 100 bytes and no more (limits.dataBytesMax)");
+                    .hasMessageEndingWith(
+                            "logs.txt: the data directory has reached its quota of 100 bytes (limits.dataBytesMax)");
             assertThat(file.size()).isEqualTo(100);
             assertThat(tooMuch.remaining()).isEqualTo(10);
             assertThat(disk.usableBytes(folder.toString())).isZero();

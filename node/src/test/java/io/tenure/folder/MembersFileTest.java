@@ -42,8 +42,8 @@ final class MembersFileTest {
         file.hold(THREE, "node0.yaml");
         assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml"))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("0 1 2 3 4 by node0.yaml")
-                .hasMessageContaining("0 1 2 by " + folder + "/members.txt")
+                .hasMessageContaining("0 1 2 3 4 in node0.yaml")
+                .hasMessageContaining("0 1 2 according to " + folder + "/members.txt")
                 .hasMessageContaining("the old list");
         assertThatThrownBy(() -> file.check(List.of(0), "node0.yaml")).isInstanceOf(JournalException.class);
         file.hold(THREE, "node0.yaml");
@@ -93,7 +93,8 @@ final class MembersFileTest {
     void takesACommitWithoutAnyPeerForThatOfALoneMember() throws IOException {
         writeMetadata(metadata().withCommitted(1));
         assertThatThrownBy(() -> file.hold(THREE, "node0.yaml"))
-                .hasMessageContaining("0 1 2 by node0.yaml, but 0 (it has met no other) by")
+                .hasMessageContaining(
+                        "0 1 2 in node0.yaml, but 0 (this node has never connected to another member) according to")
                 .hasMessageContaining("metadata.txt");
         assertThat(path()).doesNotExist();
         file.hold(List.of(0), "node0.yaml");

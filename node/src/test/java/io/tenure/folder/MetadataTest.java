@@ -72,7 +72,7 @@ class MetadataTest {
         assertThat(OLDER).contains(good);
         assertThatThrownBy(() -> Metadata.parse(sealed(OLDER.replace(good, bad))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("it is not spelt as it would be written");
+                .hasMessage("the contents are not in the form that a node writes");
     }
 
     private static byte[] sealed(String lines) {

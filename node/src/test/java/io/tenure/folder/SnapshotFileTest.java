@@ -170,7 +170,7 @@ public final class SnapshotFileTest {
         }
         disk.setContent(FILE, JournalFixture.concat(good, new byte[] {'\n'}));
         assertThatThrownBy(() -> new SnapshotReader(disk, FILE).read(new Seen()))
-                .hasMessageEndingWith("there is something after the end");
+                .hasMessageEndingWith("there is data after the end line");
     }
 
     /** Good checksums alone are not enough. */
@@ -232,7 +232,7 @@ public final class SnapshotFileTest {
         }
         assertThatThrownBy(() -> new SnapshotReader(disk, FILE).readHeader())
                 .isInstanceOf(SnapshotDamagedException.class)
-                .hasMessageEndingWith("the file has no end");
+                .hasMessageEndingWith("the end line is missing");
     }
 
     private static String crc(String text) {

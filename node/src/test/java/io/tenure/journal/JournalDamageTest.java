@@ -138,8 +138,8 @@ final class JournalDamageTest {
         left.setContent(TEXT, Arrays.copyOf(text, lineEnd(text, 2) - 1));
         assertThatThrownBy(() -> JournalFixture.open(left))
                 .isInstanceOf(JournalException.class)
-                .hasMessageStartingWith("Damaged: data/logs_node_0/logs.txt, line 2 (entry 2): the line has no end. "
-                        + "Entries up to 2 were safely on disk")
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/logs.txt, line 2 (entry 2): the line"
+                        + " is incomplete. Entries up to 2 had been synced to disk")
                 .hasMessageNotContaining("rejoin");
     }
 
@@ -181,15 +181,16 @@ final class JournalDamageTest {
                 left.setContent(FOLDER + file, rotten);
                 assertThatThrownBy(() -> JournalFixture.open(left, limits))
                         .isInstanceOf(JournalException.class)
-                        .hasMessageMatching("Damaged: data/logs_node_0/logs-4.txt, line [123] \\(entry [456]\\): .*");
+                        .hasMessageMatching(
+                                "Corrupt data: data/logs_node_0/logs-4.txt, line [123] \\(entry [456]\\): .*");
             }
         }
         CrashDisk left = disk.afterCrash(Unforced.SURVIVES, new Random(1));
         left.remove(FOLDER + "/logs-4.txt");
         left.remove(FOLDER + "/logs-4.idx");
         assertThatThrownBy(() -> JournalFixture.open(left, limits))
-                .hasMessageStartingWith(
-                        "Damaged: data/logs_node_0/logs-7.txt follows entry 3: the files between are missing");
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/logs-7.txt starts after entry"
+                        + " 3, and the log segments before it are missing");
     }
 
     @Test
@@ -208,12 +209,12 @@ final class JournalDamageTest {
         disk.setContent(FOLDER + "/metadata.copy.txt", new byte[] {'x'});
         assertThatThrownBy(() -> JournalFixture.open(disk))
                 .isInstanceOf(JournalException.class)
-                .hasMessageStartingWith("Damaged: data/logs_node_0/metadata.txt: the checksum line is missing; "
-                        + "data/logs_node_0/metadata.copy.txt: the checksum line is missing. No copy");
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/metadata.txt: the checksum line is missing;"
+                        + " data/logs_node_0/metadata.copy.txt: the checksum line is missing. No intact copy");
         disk.remove(FOLDER + "/metadata.txt");
         disk.remove(FOLDER + "/metadata.copy.txt");
         assertThatThrownBy(() -> JournalFixture.open(disk))
-                .hasMessageStartingWith("Damaged: data/logs_node_0/metadata.txt and its copy are missing");
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/metadata.txt and its copy are missing");
     }
 
     @ParameterizedTest
@@ -224,7 +225,7 @@ final class JournalDamageTest {
         journal.close();
         disk.remove(FOLDER + file);
         assertThatThrownBy(() -> JournalFixture.open(disk))
-                .hasMessageStartingWith("Damaged: data/logs_node_0" + file + " is missing. Nothing was changed");
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0" + file + " is missing. Nothing was changed");
     }
 
     @Test
@@ -246,8 +247,8 @@ final class JournalDamageTest {
         oneCopy.remove(FOLDER + "/metadata.txt");
         assertThat(JournalCheck.check(oneCopy, FOLDER).problems())
                 .extracting(JournalCheck.Problem::toString)
-                .containsExactly("data/logs_node_0: data/logs_node_0/metadata.txt: it is missing. The other copy is"
-                        + " good; a start replaces this one");
+                .containsExactly("data/logs_node_0: data/logs_node_0/metadata.txt: it is missing. The"
+                        + " other copy is intact; the next start replaces this one");
 
         byte[] text = disk.content(TEXT);
         disk.setContent(TEXT, JournalFixture.concat(text, "SET half".getBytes(StandardCharsets.US_ASCII)));
@@ -260,9 +261,8 @@ final class JournalDamageTest {
         assertThat(bad.problems())
                 .extracting(JournalCheck.Problem::toString)
                 .containsExactly(
-                        "data/logs_node_0/logs-1.txt, line 1: the line is not what its record in the index was "
-                                + "written for (entry 1)");
-        assertThat(bad.notes()).anyMatch(note -> note.contains("the line has no end. Torn end"));
+                        "data/logs_node_0/logs-1.txt, line 1: the line does not match its record in the index (entry 1)");
+        assertThat(bad.notes()).anyMatch(note -> note.contains("the line is incomplete. This is a torn write"));
         assertThat(disk.contents()).isEqualTo(before);
     }
 
@@ -273,7 +273,7 @@ final class JournalDamageTest {
         assertThatThrownBy(() -> JournalFixture.open(left))
                 .as(where)
                 .isInstanceOf(JournalException.class)
-                .hasMessageMatching("Damaged: data/logs_node_0/logs.txt, line [1-8] \\(entry [1-8]\\): .*");
+                .hasMessageMatching("Corrupt data: data/logs_node_0/logs.txt, line [1-8] \\(entry [1-8]\\): .*");
         assertThat(left.contents()).as(where).isEqualTo(before);
     }
 

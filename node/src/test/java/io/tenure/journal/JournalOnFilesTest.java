@@ -70,7 +70,8 @@ final class JournalOnFilesTest {
             assertThatThrownBy(() -> open(JournalLimits.DEFAULT))
                     .isInstanceOf(JournalException.class)
                     .hasMessage("Can't use " + folder() + ": " + folder() + " is in use by process "
-                            + ProcessHandle.current().pid() + ": only one node can use a folder");
+                            + ProcessHandle.current().pid()
+                            + ": only one node can use a data directory. Stop that process, or set another dataDir");
             write(journal, append(1, 1, set(1, 0)));
         }
         open(JournalLimits.DEFAULT).close();

@@ -191,16 +191,17 @@ final class JournalSnapshotTest {
         disk.setContent(SNAPSHOT, bad);
         assertThatThrownBy(() -> JournalFixture.open(disk, LIMITS))
                 .isInstanceOf(JournalException.class)
-                .hasMessageStartingWith("Damaged: data/logs_node_0/snapshot.txt, line 8: the checksum of the 7 lines "
-                        + "before is wrong. The log was not changed")
+                .hasMessageStartingWith("Corrupt data: data/logs_node_0/snapshot.txt, line 8: the checksum of"
+                        + " the preceding 7 lines is wrong. The log was not changed")
                 .hasMessageNotContaining("rejoin");
         assertThat(JournalCheck.check(disk, FOLDER).problems())
                 .extracting(JournalCheck.Problem::toString)
-                .containsExactly("data/logs_node_0/snapshot.txt, line 8: the checksum of the 7 lines before is wrong");
+                .containsExactly(
+                        "data/logs_node_0/snapshot.txt, line 8: the checksum of the preceding 7 lines is wrong");
         disk.remove(SNAPSHOT);
         assertThatThrownBy(() -> JournalFixture.open(disk, LIMITS))
                 .hasMessageStartingWith(
-                        "Damaged: data/logs_node_0/snapshot.txt is missing, though the log begins after " + "entry 6");
+                        "Corrupt data: data/logs_node_0/snapshot.txt is missing, though the log begins after entry 6");
         assertThat(JournalCheck.check(disk, FOLDER).isDamaged()).isTrue();
     }
 

@@ -228,8 +228,8 @@ final class JournalTest {
                         JournalFixture.random(),
                         (index, entry, committed, tagLost) -> {}))
                 .isInstanceOf(JournalException.class)
-                .hasMessage("data/logs_node_0 belongs to node 0 of cluster 'tenure', not to node 1 of cluster 'other'. "
-                        + "Set nodeId and clusterId to that, or dataDir to another folder");
+                .hasMessage("data/logs_node_0 belongs to node 0 of cluster 'tenure', not to node 1 of cluster 'other'."
+                        + " Correct nodeId and clusterId in the settings, or set dataDir to another directory");
         assertThat(JournalFixture.open(disk).recovery().bootCount())
                 .as("the lock was given back")
                 .isEqualTo(2);
@@ -251,7 +251,8 @@ final class JournalTest {
         assertThatThrownBy(() -> write(journal, append(1, 1, set(1, 0))))
                 .isInstanceOf(JournalFailure.class)
                 .hasMessage("Can't write in data/logs_node_0: no " + call
-                        + " today. What is on disk now is unknown, so this " + "node stops; a restart finds out");
+                        + " today. This node stops, because the state of its files is"
+                        + " unknown. Check the disk, and then restart the node");
         disk.fail("");
         assertThat(journal.hasFailed()).isTrue();
         assertThatThrownBy(() -> write(journal, append(1, 1, set(1, 0)))).isInstanceOf(JournalFailure.class);

@@ -156,7 +156,7 @@ class RejoinTest {
         Files.createSymbolicLink(Path.of(folder()), data.resolve("not mounted"));
         assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("is a link to a place that is not there");
+                .hasMessageContaining("is a symbolic link whose target does not exist");
         assertThat(names()).containsExactly("logs_node_0");
     }
 

@@ -74,7 +74,7 @@ final class ScrubTest {
             pass(scrub);
             return badMetadata.isEmpty() ? null : badMetadata.get(0);
         } catch (DamagedException e) {
-            assertThat(e.getMessage()).startsWith("Damaged: " + e.place() + ": ");
+            assertThat(e.getMessage()).startsWith("Corrupt data: " + e.place() + ": ");
             return e.place();
         } finally {
             disk.setContent(file, good);

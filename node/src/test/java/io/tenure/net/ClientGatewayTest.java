@@ -216,7 +216,7 @@ class ClientGatewayTest {
                 .containsExactly(ClientReply.newBuilder()
                         .setId(1)
                         .setOutcome(Outcome.NOT_LEADER)
-                        .setReason("node 1 does not lead")
+                        .setReason("node 1 is not the leader")
                         .setNodeId(1)
                         .setTerm(6)
                         .setLeaderId(2)
@@ -332,7 +332,7 @@ class ClientGatewayTest {
                                 .setId(1)
                                 .setWatch(WatchRequest.newBuilder().setAfterIndex(-1))
                                 .build(),
-                        "after_index -1 is no index of a log"),
+                        "after_index -1 is not a valid log index"),
                 Arguments.of(get(1, "k".repeat(4097)), "a key of 4097 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "k".repeat(5000), "v", 1), "a key of 5000 bytes; at most 4096 are allowed"),
                 Arguments.of(set(1, "ü".repeat(2049), "v", 1), "a key of 4098 bytes; at most 4096 are allowed"),

@@ -119,10 +119,10 @@ class ClientServerTest {
 
     static Stream<Arguments> refusals() {
         return Stream.of(
-                refusal(h -> h.setProtocolVersion(7), "protocol version 7 is not spoken here; this node speaks 3"),
+                refusal(h -> h.setProtocolVersion(7), "protocol version 7 is not supported; this node uses version 3"),
                 refusal(
                         h -> h.setRole(ConnectionRole.PEER),
-                        "this is the client port of node 1; peers connect to its peer port"),
+                        "this is the client port of node 1; peers must connect to its peer port"),
                 refusal(h -> h.setClusterId("other"), "this node belongs to cluster \"test\", not to \"other\""));
     }
 
@@ -196,7 +196,8 @@ class ClientServerTest {
             try (RawConnection three = connect();
                     RawConnection four = new RawConnection(server.address())) {
                 HelloReply reply = four.hello(RawConnection.clientHello().build());
-                assertThat(reply.getReason()).isEqualTo("all 3 connections for clients are taken");
+                assertThat(reply.getReason())
+                        .isEqualTo("the node has reached its limit of 3 client connections (limits.connectionsMax)");
                 assertThat(four.isClosedByOtherSide()).isTrue();
                 three.send(ClientGatewayTest.get(1, "name1"));
                 assertThat(receive(three).getOutcome()).isEqualTo(Outcome.DONE);

@@ -49,7 +49,7 @@ class GatewayRoomTest {
         write(clientThree, 1);
 
         assertThat(three.sent).extracting(ClientReply::getOutcome).containsExactly(Outcome.BUSY);
-        assertThat(three.sent.get(0).getReason()).isEqualTo("all 8 places for requests are taken");
+        assertThat(three.sent.get(0).getReason()).isEqualTo("the node has reached its limit of 8 requests in flight");
         assertThat(three.flushes).isEqualTo(1);
         assertThat(three.isPaused).isTrue();
         assertThat(node.drainRing()).hasSize(TICKETS_MAX);

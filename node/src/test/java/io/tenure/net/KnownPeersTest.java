@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who is let in: not who comes with a wiped disk or a restored backup, unless it knows that. */
 class KnownPeersTest {
-    private static final String WAY_OUT = "run \"java -jar node.jar rejoin --conf FILE\" there";
+    private static final String WAY_OUT = "run \"tenure rejoin --conf FILE\" there";
 
     private final List<List<KnownPeer>> noted = new ArrayList<>();
     private final List<Integer> shutOut = new ArrayList<>();
@@ -29,7 +29,8 @@ class KnownPeersTest {
         admit(7, 5, 11);
         KnownPeers restarted = new KnownPeers(noted.get(0), noted::add, Format.LATEST);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), false))
-                .startsWith("node 2 came with another data folder than before (incarnation 8, before 7)")
+                .startsWith(
+                        "node 2 connected with a different data directory than before (incarnation 8, previously 7)")
                 .contains(WAY_OUT);
         assertThat(restarted.admit(new KnownPeer(2, 8, 1, 12), true)).isNull();
         assertThat(restarted.admit(new KnownPeer(2, 8, 2, 14), false))
@@ -43,7 +44,8 @@ class KnownPeersTest {
     @Test
     void anOlderCopyIsRefusedForGood() {
         admit(7, 5, 11);
-        assertThat(admit(7, 4, 12)).contains("came with boot count 4 after 5", "old copy", WAY_OUT);
+        assertThat(admit(7, 4, 12))
+                .contains("connected with boot count 4, but had already reached 5", "old copy", WAY_OUT);
         assertThat(admit(7, 9, 13))
                 .as("started until its count is large enough")
                 .contains(WAY_OUT);
@@ -56,7 +58,7 @@ class KnownPeersTest {
         int revisionBefore = known.revision();
         admit(7, 5, 12);
         KnownPeer late = new KnownPeer(2, 7, 4, 11);
-        String mayBeLate = "node 2 may have started again since it said this";
+        String mayBeLate = "node 2 may have restarted since it sent this handshake";
         assertThat(known.admit(late, false, revisionBefore)).isEqualTo(mayBeLate);
         assertThat(known.admit(new KnownPeer(2, 6, 9, 10), true, revisionBefore))
                 .as("of a folder that it has given up since")
@@ -80,7 +82,7 @@ class KnownPeersTest {
     @Test
     void aCopyWithTheSameBootCountIsRefused() {
         admit(7, 5, 11);
-        assertThat(admit(7, 5, 12)).contains("came with boot count 5 after 5", WAY_OUT);
+        assertThat(admit(7, 5, 12)).contains("connected with boot count 5, but had already reached 5", WAY_OUT);
     }
 
     /** Its start does not count until the files are repaired. */
@@ -89,7 +91,7 @@ class KnownPeersTest {
         admit(7, 5, 11);
         assertThat(admit(7, 5, 0)).isNull();
         assertThat(admit(7, 6, 12)).isNull();
-        assertThat(admit(7, 5, 0)).contains("came with boot count 5 after 6");
+        assertThat(admit(7, 5, 0)).contains("connected with boot count 5, but had already reached 6");
     }
 
     @Test
@@ -101,7 +103,7 @@ class KnownPeersTest {
         assertThat(shutOut).containsExactly(2);
         assertThat(new KnownPeers(noted.get(noted.size() - 1), noted::add, Format.LATEST)
                         .admit(new KnownPeer(2, 7, 6, 12), false))
-                .contains("has lost what it had acknowledged", WAY_OUT);
+                .contains("has lost entries that it had acknowledged", WAY_OUT);
         known.admit(new KnownPeer(2, 8, 1, 13), true);
         known.shutOut(2);
         assertThat(shutOut).containsExactly(2);

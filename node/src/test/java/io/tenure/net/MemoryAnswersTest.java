@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** What clients are told of memory that is used up: an outcome that all of them know, and whose memory it is. */
 final class MemoryAnswersTest {
     private static final long MIB = 1 << 20;
-    private static final String TEXT = "the memory of node 2 has room for 50 MiB of keys and values, and they take 49";
+    private static final String TEXT =
+            "the memory of node 2 is full: keys and values use 49 MiB, and its limit is 50 MiB";
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(100, 1000, 16, 16, 1000));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();

@@ -89,7 +89,7 @@ public final class OldPeer {
                 return "it got another " + frame.getMessageCase();
             }
         }
-        return one.links.refusal().contains("node 2 runs a release") ? null : "nobody is told";
+        return one.links.refusal().contains("node 2 runs a version") ? null : "nobody is told";
     }
 
     /** Each of these entries, and a snapshot of that format, in every message that can carry them. */

@@ -36,7 +36,7 @@ class PeerLinkLogTest {
     /** A node that rejoins is refused until its new folder has been noted, which takes a moment. */
     @Test
     void aRefusalIsAnErrorOnlyIfItLasts() throws Exception {
-        Levels levels = new Levels("no link to node 8842");
+        Levels levels = new Levels("can't connect to node 8842");
         Logger logger = (Logger) LoggerFactory.getLogger(PeerLink.class);
         levels.start();
         logger.addAppender(levels);
@@ -49,7 +49,7 @@ class PeerLinkLogTest {
                 Await.until("an error", () -> levels.seen.contains(Level.ERROR));
                 assertThat(one.links.refusal())
                         .as("what status tells")
-                        .startsWith("no link to node 8842 at ")
+                        .startsWith("can't connect to node 8842 at ")
                         .contains("this node belongs to cluster \"test\", not to \"other\"");
             }
             assertThat(levels.seen).containsExactly(Level.WARN, Level.ERROR);

@@ -33,9 +33,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Node 1's peer port, and who comes to it. */
 class PeerServerTest {
-    private static final String WAY_OUT = "it has forgotten what it voted for, promised and acknowledged. Way out: stop"
-            + " that node and put its own folder back, if there still is one (is its disk mounted?); else run \"java -jar"
-            + " node.jar rejoin --conf FILE\" there, and start it again";
+    private static final String WAY_OUT =
+            "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
+                    + " that node and check that its disk is mounted. If its own data directory is"
+                    + " gone, run \"tenure rejoin --conf FILE\" there. Then start it again";
 
     private PeerNode node;
 
@@ -69,23 +70,23 @@ class PeerServerTest {
 
     static Stream<Arguments> refusals() {
         return Stream.of(
-                refusal(h -> h.setProtocolVersion(1), "protocol version 1 is not spoken here; this node speaks 3"),
+                refusal(h -> h.setProtocolVersion(1), "protocol version 1 is not supported; this node uses version 3"),
                 refusal(
                         h -> h.setProtocolVersion(-1),
-                        "protocol version 4294967295 is not spoken here; this node speaks 3"),
+                        "protocol version 4294967295 is not supported; this node uses version 3"),
                 refusal(
                         h -> h.setRole(ConnectionRole.CLIENT),
-                        "this is the peer port of node 1; clients connect to its client port"),
-                refusal(h -> h.clearRole(), "this is the peer port of node 1; clients connect to its client port"),
+                        "this is the peer port of node 1; clients must connect to its client port"),
+                refusal(h -> h.clearRole(), "this is the peer port of node 1; clients must connect to its client port"),
                 refusal(h -> h.setClusterId("other"), "this node belongs to cluster \"test\", not to \"other\""),
                 refusal(h -> h.clearClusterId(), "this node belongs to cluster \"test\", not to \"\""),
-                refusal(h -> h.setNodeId(1), "node id 1 is this node's own"),
+                refusal(h -> h.setNodeId(1), "node id 1 is this node's own; each node needs a different nodeId"),
                 refusal(h -> h.setNodeId(9), "node 9 is not a member; members are [0, 1, 2]"),
                 refusal(
                         h -> h.addAllMembers(List.of(0, 1, 2, 3, 4)),
-                        "node 2 has members [0, 1, 2, 3, 4] in its settings, node 1 has [0, 1, 2] in a test: with two lists"
-                                + " there could be two leaders. Way out: the same list on all nodes, the one that the"
-                                + " cluster began with"),
+                        "node 2 has members [0, 1, 2, 3, 4] in its settings, but node 1 has [0, 1,"
+                                + " 2] in a test. Two different lists could elect two leaders. To recover:"
+                                + " give all nodes the list that the cluster was created with"),
                 refusal(h -> h.setTargetNodeId(0), "this is node 1, not node 0"));
     }
 
@@ -109,7 +110,8 @@ class PeerServerTest {
 
         assertRefused(
                 helloOfTwo().setIncarnation(0xbad),
-                "node 2 came with another data folder than before (incarnation bad, before 66), so " + WAY_OUT);
+                "node 2 connected with a different data directory than before (incarnation bad, previously 66), so "
+                        + WAY_OUT);
     }
 
     @Test
@@ -121,8 +123,8 @@ class PeerServerTest {
 
         assertRefused(
                 helloOfTwo().setBootCount(6),
-                "node 2 came with boot count 6 after 7: its data folder is an old copy that was put back, so "
-                        + WAY_OUT);
+                "node 2 connected with boot count 6, but had already reached 7:"
+                        + " its data directory was restored from an old copy, so " + WAY_OUT);
     }
 
     @Test
@@ -135,8 +137,8 @@ class PeerServerTest {
         }
         assertRefused(
                 helloOfTwo().setBootCount(6).setBootId(4),
-                "node 2 has lost what it had acknowledged, or its data folder is an old copy that was put back, so "
-                        + WAY_OUT);
+                "node 2 has lost entries that it had acknowledged, or its"
+                        + " data directory was restored from an old copy, so " + WAY_OUT);
         try (RawConnection rejoining = new RawConnection(node.server.address())) {
             Hello hello = helloOfTwo()
                     .setIncarnation(7)

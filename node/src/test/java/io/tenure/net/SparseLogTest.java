@@ -36,6 +36,6 @@ class SparseLogTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .hasSize(22)
                 .startsWith("stranger 1", "stranger 2")
-                .endsWith("980 more lines like those before were left out", "stranger 1001");
+                .endsWith("980 similar log lines were suppressed", "stranger 1001");
     }
 }

@@ -44,7 +44,7 @@ class DamageRecordTest {
                 .isInstanceOf(JournalException.class)
                 .isNotInstanceOf(DamagedException.class)
                 .hasMessageContaining(damage.place())
-                .hasMessageContaining("3 times in a row");
+                .hasMessageContaining("after 3 repairs in a row");
     }
 
     @Test

@@ -63,7 +63,7 @@ final class MainProcessTest {
     @Test
     void aReportThatIsLostIsNoSuccess() throws Exception {
         assertThat(said("node --check --conf good.yaml > /dev/full"))
-                .contains("node.jar: what was printed did not arrive: ")
+                .contains("node.jar: can't write to standard output: ")
                 .endsWith("\nexit 1\n");
     }
 }

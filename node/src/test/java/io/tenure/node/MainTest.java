@@ -73,7 +73,7 @@ final class MainTest {
                                 "Invalid value for option '--check': 'maybe' is not a boolean; see --help"),
                         new Bad("--conf NO", missing + ": no such file; allowed: a settings file"),
                         new Bad("--conf NO --check", missing + ": no such file; allowed: a settings file"),
-                        new Bad("--conf FOLDER", folder + ": is a folder; allowed: a settings file"),
+                        new Bad("--conf FOLDER", folder + ": is a directory; allowed: a settings file"),
                         new Bad("verify", "Missing required option: '--data=DIR'; see --help"),
                         new Bad("verify --data", "Missing required parameter for option '--data' (DIR); see --help"),
                         new Bad("verify --dat x", "Missing required option: '--data=DIR'; see --help"),
@@ -209,8 +209,8 @@ final class MainTest {
         assertThat(good.code).isZero();
         assertThat(good.err).isEmpty();
         assertThat(good.out)
-                .isEqualTo(data + ": entries 0, terms 0, bytes 0, proven to index 0\n"
-                        + "note: node 0 of cluster 'test', boot 1, term -1, committed 0\ngood\n");
+                .isEqualTo(data + ": entries 0, terms 0, bytes 0, last synced index 0\nnote: node 0 of"
+                        + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
         assertThat(files(data)).isEqualTo(before);
 
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
@@ -218,7 +218,7 @@ final class MainTest {
         }
         Ran damaged = run(this::neverStarted, "verify", "--data", data);
         assertThat(damaged.code).isEqualTo(1);
-        assertThat(damaged.out).contains("damage: ").endsWith("damaged\n");
+        assertThat(damaged.out).contains("corrupt: ").endsWith("damaged\n");
     }
 
     private static List<Path> files(String data) throws IOException {

@@ -106,7 +106,7 @@ class ReadsNearbyTest {
                     }
                 })
                 .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("ms old, more than asked");
+                .hasMessageContaining("ms old, which is staler than the read allows");
         assertThat(near.read("k", ReadOptions.notOlderThan(Duration.ofMinutes(10)))
                         .age())
                 .hasValueSatisfying(age -> assertThat(age).isGreaterThan(bound));

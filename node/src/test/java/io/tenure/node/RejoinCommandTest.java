@@ -53,8 +53,8 @@ final class RejoinCommandTest {
         assertThat(err).isEmpty();
         assertThat(out)
                 .contains(
-                        "node 0 of cluster test begins anew in " + data + "\n",
-                        "the folder that was there is kept as " + data + ".old-1\n",
+                        "Node 0 of cluster test will rejoin with an empty data directory: " + data + "\n",
+                        "The previous data directory is kept as " + data + ".old-1\n",
                         "10 s have passed",
                         "\"has rejoined\"");
         assertThat(folder.resolve("data/logs_node_0.old-1/metadata.txt")).exists();
@@ -65,7 +65,7 @@ final class RejoinCommandTest {
     @Test
     void aMissingFolderIsMade() {
         assertThat(rejoin()).isZero();
-        assertThat(out).contains("there was no folder before\n");
+        assertThat(out).contains("There was no previous data directory.\n");
         assertThat(data.resolve("metadata.txt")).content().contains("\nrejoining true\n");
     }
 
@@ -85,7 +85,9 @@ final class RejoinCommandTest {
     void notWithoutAMajorityOfOthers(String missing) throws IOException {
         Files.writeString(conf, Files.readString(conf).replaceAll(".*id: [" + missing + "],.*\n", ""));
         assertThat(rejoin()).isEqualTo(1);
-        assertThat(err).contains("the others are no majority").hasLineCount(1);
+        assertThat(err)
+                .contains("a rejoin needs the other members to be a majority")
+                .hasLineCount(1);
         assertThat(data).doesNotExist();
     }
 

@@ -31,6 +31,6 @@ final class ReplayTest {
                     }
                 })
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("larger one (-Xmx)");
+                .hasMessageContaining("a larger heap (-Xmx)");
     }
 }

@@ -174,10 +174,10 @@ class RotWhileRunningTest {
             assertThat(end)
                     .isInstanceOf(JournalException.class)
                     .hasMessageContaining(pathOf(id, "logs-1.txt") + ", line ")
-                    .hasMessageContaining("No member can give entry ")
-                    .hasMessageContaining("node " + (id + 1) % 3 + ": its copy is damaged, too")
-                    .hasMessageContaining("node " + (id + 2) % 3 + ": its copy is damaged, too")
-                    .hasMessageContaining("Way out: put an intact copy");
+                    .hasMessageContaining("No member can provide entry ")
+                    .hasMessageContaining("node " + (id + 1) % 3 + ": its copy is corrupt too")
+                    .hasMessageContaining("node " + (id + 2) % 3 + ": its copy is corrupt too")
+                    .hasMessageContaining("To recover: restore an intact copy");
         }
         closeAll();
         Files.write(pathOf(1, "logs-1.txt"), good);

@@ -117,7 +117,7 @@ class TenureNodeTest {
         startOne(2, Settings.Threading.SHARED);
         assertThatThrownBy(() -> startOne(0, Settings.Threading.SHARED))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("0 1 2 by node0.yaml, but 0 by");
+                .hasMessageContaining("0 1 2 in node0.yaml, but 0 according to");
         ClientOptions impatient = ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(3));
         try (TenureClient client = TenureClient.connect(impatient)) {
             assertThatThrownBy(() -> client.get("name1")).isInstanceOf(NotDoneException.class);

@@ -92,7 +92,7 @@ enum RedisRule {
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {
             try (RespClient client = atFollower(cluster)) {
                 client.send("POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET a 1\r\n");
-                expect(client.read(), "-ERR this is the port for Redis clients", "POST");
+                expect(client.read(), "-ERR this is the Redis port", "POST");
                 expect(answerOrClosed(client), CLOSED, "what follows POST");
                 expect(cluster.client().get("a").orElse("absent"), "absent", "its key");
             }

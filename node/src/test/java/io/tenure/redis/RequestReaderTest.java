@@ -51,7 +51,7 @@ final class RequestReaderTest {
         assertRead("*1\r\n$2000000000\r\n", "ERR Protocol error: invalid bulk length");
         assertRead(
                 "*1\r\n$1\r\nab\r\n",
-                "ERR Protocol error: a bulk string is longer than its length says; count bytes, not letters");
+                "ERR Protocol error: a bulk string is longer than its declared length; count bytes, not characters");
         assertRead("set \"a\"b\r\n", "ERR Protocol error: unbalanced quotes in request");
         assertRead("set 'a\r\n", "ERR Protocol error: unbalanced quotes in request");
         assertThat(RedisPortTarget.read(new byte[RequestReader.LINE_BYTES_MAX + 1], 1000, new ArrayList<>()))

@@ -111,7 +111,7 @@ final class RepairCutTest {
             assertThat(journal.lastIndex()).isGreaterThanOrEqualTo(DAMAGED - 1L);
             return;
         } catch (DamagedException e) {
-            assertThat(e.getMessage()).contains("Damaged");
+            assertThat(e.getMessage()).contains("Corrupt data");
         }
         try (Repair repair = open(disk)) {
             for (int round = 0; !repair.isDone(); round++) {

@@ -84,7 +84,7 @@ final class RepairMoveTest {
             assertThat(journal.lastIndex()).isEqualTo(LAST);
             return false;
         } catch (DamagedException e) {
-            assertThat(e.getMessage()).contains("Damaged");
+            assertThat(e.getMessage()).contains("Corrupt data");
         }
         try (Repair repair = RepairFixture.repair(disk)) {
             for (int round = 0; !repair.isDone(); round++) {

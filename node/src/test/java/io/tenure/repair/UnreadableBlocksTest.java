@@ -90,7 +90,7 @@ final class UnreadableBlocksTest {
                 assertThatThrownBy(() -> JournalFixture.open(left))
                         .as("%s, block %d", file, block)
                         .isInstanceOf(DamagedException.class)
-                        .hasMessageStartingWith("Damaged: " + TEXT + ", line ");
+                        .hasMessageStartingWith("Corrupt data: " + TEXT + ", line ");
                 repair(left);
                 try (Journal journal = JournalFixture.open(left)) {
                     assertThat(JournalFixture.describe(JournalFixture.readAll(journal)))
@@ -204,7 +204,7 @@ final class UnreadableBlocksTest {
         assertThatThrownBy(() -> Repair.open(left, FOLDER, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
-                .hasMessageContaining("put a backup of the folder in its place");
+                .hasMessageContaining("restore the data directory from a backup");
         assertThat(files.contents()).isEqualTo(before);
     }
 
@@ -219,7 +219,7 @@ final class UnreadableBlocksTest {
         assertThatThrownBy(() -> Repair.open(files, FOLDER, JournalFixture.IDENTITY, oneOfTwo))
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining("both copies of the metadata")
-                .hasMessageContaining("Way out: ");
+                .hasMessageContaining("To recover: ");
         assertThat(files.contents()).isEqualTo(before);
     }
 
@@ -265,8 +265,8 @@ final class UnreadableBlocksTest {
         assertThatThrownBy(() -> repair(left))
                 .isInstanceOf(JournalException.class)
                 .isNotInstanceOf(DamagedException.class)
-                .hasMessageContaining("the disk can read neither copy of the metadata")
-                .hasMessageContaining("node.jar rejoin");
+                .hasMessageContaining("neither copy of the metadata is readable")
+                .hasMessageContaining("tenure rejoin");
         assertThat(files.contents()).isEqualTo(before);
     }
 

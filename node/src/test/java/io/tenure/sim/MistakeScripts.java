@@ -53,7 +53,7 @@ final class MistakeScripts {
         RepairScripts.check(world.rot().hopeless().size() == nodes, "not all have stopped");
         for (String message : world.rot().hopeless()) {
             RepairScripts.check(
-                    message.contains("Nothing was cut. Way out: put an intact copy of the damaged file back"),
+                    message.contains("Nothing was truncated. To recover: restore an intact copy of the corrupt file"),
                     "not clear: " + message);
         }
         for (SimNode node : world.nodes().subList(0, nodes)) {

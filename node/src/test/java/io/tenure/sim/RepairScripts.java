@@ -32,9 +32,9 @@ final class RepairScripts {
         for (String message : world.rot().hopeless()) {
             check(
                     message.contains("logs.txt, line " + ROTTEN + " (entry " + ROTTEN + ")")
-                            && message.contains("No member can give entry " + ROTTEN + ": node ")
-                            && message.contains("its copy is damaged, too")
-                            && message.contains("Way out: put an intact copy"),
+                            && message.contains("No member can provide entry " + ROTTEN + ": node ")
+                            && message.contains("its copy is corrupt too")
+                            && message.contains("To recover: restore an intact copy"),
                     "not clear: " + message);
         }
         turn(world, 1, places.get(1));

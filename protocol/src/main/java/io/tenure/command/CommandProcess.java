@@ -36,7 +36,7 @@ public final class CommandProcess {
         }
         int code = command.run(out, err, typed);
         if (code == 0 && out.failure().isPresent()) {
-            err.println(name + ": what was printed did not arrive: "
+            err.println(name + ": can't write to standard output: "
                     + out.failure().get().getMessage());
             return refused;
         }

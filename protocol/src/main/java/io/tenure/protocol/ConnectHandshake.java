@@ -54,7 +54,7 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         timeout = ctx.executor()
                 .schedule(
-                        () -> refuse(ctx, "no answer to the handshake in " + Limits.HANDSHAKE_MILLIS_MAX + " ms"),
+                        () -> refuse(ctx, "no response to the handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms"),
                         Limits.HANDSHAKE_MILLIS_MAX,
                         TimeUnit.MILLISECONDS);
         ctx.writeAndFlush(hello).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -125,7 +125,7 @@ public final class Frames {
             throw new FrameException(
                     other == null
                             ? "a frame of " + size + " bytes; at most " + bytesMax + " are allowed"
-                            : "it speaks " + other + ", which this port does not");
+                            : "the other side uses " + other + ", which this port does not serve");
         }
         return buffer.readableBytes() < HEADER_BYTES + size ? -1 : (int) size;
     }

@@ -28,7 +28,7 @@ public final class Limits {
 
     /** What a client is told beyond that. */
     public static final String ANSWER_TOO_LARGE =
-            "the values of the answer come to more than " + ANSWER_BYTES_MAX + " bytes; ask for fewer keys at once";
+            "the values in the response exceed " + ANSWER_BYTES_MAX + " bytes; read fewer keys at once";
 
     /** First frame on a connection, either way: who has not said who it is gets no more room than this. */
     public static final int HANDSHAKE_FRAME_BYTES_MAX = 4096;

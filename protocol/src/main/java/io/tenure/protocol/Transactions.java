@@ -59,12 +59,12 @@ public final class Transactions {
         if (step.getDeadlineCase() != KeyStep.DeadlineCase.DEADLINE_NOT_SET
                 && kind != StepKind.SET
                 && kind != StepKind.EXPIRE) {
-            return kind + " takes no deadline; SET and EXPIRE do";
+            return kind + " does not accept a TTL; only SET and EXPIRE do";
         }
         if (kind == StepKind.ADD_DECIMAL
                 && (step.getValue().size() > Decimals.CHARS_MAX
                         || !Decimals.isOne(step.getValue().toStringUtf8()))) {
-            return "what is to be added is no decimal number, as -1.5 and 2e10 are";
+            return "the increment is not a decimal number such as -1.5 or 2e10";
         }
         // What was written when longer keys were allowed can be read and deleted.
         boolean makesNoKey = kind == StepKind.GET || kind == StepKind.DELETE || kind == StepKind.EXPIRE;

@@ -95,7 +95,7 @@ class CommandProcessTest {
     @Test
     void nobodyIsToldDoneAboutAnAnswerThatIsLost() throws Exception {
         assertThat(said("run a > /dev/full; echo $?"))
-                .startsWith("echo: what was printed did not arrive: ")
+                .startsWith("echo: can't write to standard output: ")
                 .endsWith("\n7\n")
                 .hasLineCount(2);
     }

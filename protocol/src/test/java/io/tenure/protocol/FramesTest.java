@@ -76,7 +76,7 @@ class FramesTest {
         ByteBuf request = Unpooled.copiedBuffer(begin, StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> Frames.decode(request, ClientRequest.parser(), BYTES_MAX))
-                .hasMessage("it speaks " + name + ", which this port does not");
+                .hasMessage("the other side uses " + name + ", which this port does not serve");
         request.release();
     }
 

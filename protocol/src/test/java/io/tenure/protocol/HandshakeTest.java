@@ -89,7 +89,7 @@ class HandshakeTest {
         channel.advanceTimeBy(Limits.HANDSHAKE_MILLIS_MAX, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
 
-        assertThat(events).containsExactly(new HandshakeEvent.Refused("no answer to the handshake in 5000 ms"));
+        assertThat(events).containsExactly(new HandshakeEvent.Refused("no response to the handshake within 5000 ms"));
         assertThat(channel.isOpen()).isFalse();
     }
 

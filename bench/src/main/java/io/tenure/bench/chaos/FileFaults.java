@@ -89,7 +89,7 @@ final class FileFaults {
         NodeOutput output = NodeOutput.fromNow(cluster, id);
         cluster.start(id);
         if (isBack(id, output)) {
-            if (!output.says("node " + id + " has forgotten")) {
+            if (!output.says("node " + id + " is rejoining, because")) {
                 return what;
             }
             awaitRejoined(id, output);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real processes, one of which loses its folder, or gets an old copy of it back. */
 final class RejoinIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String WAY_OUT = "run \"java -jar node.jar rejoin --conf FILE\" there";
+    private static final String WAY_OUT = "run \"tenure rejoin --conf FILE\" there";
 
     @TempDir
     Path folder;
@@ -50,8 +50,9 @@ final class RejoinIT {
         cluster.terminate(node);
         delete(cluster.dataFolder(node));
         cluster.start(node);
-        awaitLine(node, "came with another data folder than before", WAY_OUT);
-        awaitLine(leader, "refused a peer from", "node " + node + " came with another data folder", WAY_OUT);
+        awaitLine(node, "connected with a different data directory than before", WAY_OUT);
+        awaitLine(
+                leader, "refused a peer from", "node " + node + " connected with a different data directory", WAY_OUT);
         client.set("b", "2");
         assertThat(cluster.log(node).lastIndex()).as("nobody speaks with it").isZero();
 
@@ -76,8 +77,8 @@ final class RejoinIT {
         delete(cluster.dataFolder(node));
         copy(copy, cluster.dataFolder(node));
         cluster.start(node);
-        awaitLine(node, "its data folder is an old copy that was put back", WAY_OUT);
-        awaitLine(leader, "refused a peer from", "its data folder is an old copy that was put back", WAY_OUT);
+        awaitLine(node, "its data directory was restored from an old copy", WAY_OUT);
+        awaitLine(leader, "refused a peer from", "its data directory was restored from an old copy", WAY_OUT);
         cluster.terminate(node);
         rejoin();
     }

@@ -319,14 +319,14 @@ public final class DumpWriter implements NodeListener, Stage {
             errors.incrementAndGet();
             if (!failing) {
                 failing = true;
-                LOG.warn("dump.txt can't be written, trying again every {} ms: {}", RETRY_MILLIS, e.toString());
+                LOG.warn("dump.txt can't be written; retrying every {} ms: {}", RETRY_MILLIS, e.toString());
             }
             return false;
         }
         chunk.clear();
         if (failing) {
             failing = false;
-            LOG.info("dump.txt is written again, after {} errors in all", errors.get());
+            LOG.info("dump.txt is being written again, after {} errors in total", errors.get());
         }
         return true;
     }

@@ -151,7 +151,8 @@ public final class LeaderPlacement {
         int chosen = choice.choose(now, present, others);
         if (chosen != LeaderChoice.NOBODY) {
             LOGGER.info(
-                    "moving leadership to node {}: it is preferred or closer to the clients, and has been healthy for {} ms",
+                    "transferring leadership to node {}: it is preferred or closer"
+                            + " to the clients, and has been healthy for {} ms",
                     chosen,
                     choice.settleMillis(chosen));
         }

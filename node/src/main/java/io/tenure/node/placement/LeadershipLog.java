@@ -18,12 +18,12 @@ final class LeadershipLog {
             return;
         }
         if (raft.leader() == Raft.NO_LEADER) {
-            LOGGER.info("no leader is known: node {} led in term {}", leader, term);
+            LOGGER.info("no leader is known; node {} was the leader in term {}", leader, term);
         } else {
             LOGGER.info(
-                    "node {}{} leads in term {}",
+                    "node {}{} is the leader in term {}",
                     raft.leader(),
-                    raft.role() == Role.LEADER ? " (this one)" : "",
+                    raft.role() == Role.LEADER ? " (this node)" : "",
                     raft.currentTerm());
         }
         leader = raft.leader();

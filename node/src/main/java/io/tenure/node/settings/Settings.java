@@ -113,8 +113,9 @@ public record Settings(
     public record Dump(boolean enabled, int dumpLinesPerSecond, long fileBytesMax, int filesKept) {
         String summary() {
             return enabled
-                    ? "dump.txt with up to " + dumpLinesPerSecond + " lines a second on entries and requests, "
-                            + SettingsSection.inBytes(fileBytesMax) + " each, " + filesKept + " older ones kept"
+                    ? "dump.txt with up to " + dumpLinesPerSecond
+                            + " lines per second about entries and requests, rotated at "
+                            + SettingsSection.inBytes(fileBytesMax) + ", " + filesKept + " older files kept"
                     : "no dump.txt";
         }
     }
@@ -256,7 +257,7 @@ public record Settings(
         }
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
-                + (formatMax < Format.LATEST ? ", no switch beyond format " + formatMax : "") + "\n");
+                + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
         text.append(dump.summary()).append('\n');
         text.append(snapshots.summary()).append('\n');

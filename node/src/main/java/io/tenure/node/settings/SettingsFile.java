@@ -30,7 +30,7 @@ final class SettingsFile {
         Path path = FileNames.path(file);
         try {
             if (Files.isDirectory(path)) {
-                throw new SettingsException(file + ": is a folder; allowed: a settings file");
+                throw new SettingsException(file + ": is a directory; allowed: a settings file");
             }
             long size = Files.size(path);
             if (size > FILE_BYTES_MAX) {

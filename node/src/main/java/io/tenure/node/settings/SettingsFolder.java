@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Reads {@code dataDir}. A path means what it says: what a shell would have replaced is refused, as long as no folder has that very name. */
 final class SettingsFolder {
     private static final Pattern FOLDER = Pattern.compile("[^\\p{Cntrl}]*[^\\p{Cntrl}\\s][^\\p{Cntrl}]*");
-    private static final String ALLOWED = "the path of a folder";
+    private static final String ALLOWED = "the path of a directory";
 
     private static final Pattern HOME = Pattern.compile("~[^/]*(/.*)?");
     private static final Pattern VARIABLE = Pattern.compile("\\$[A-Za-z_{(].*|%[A-Za-z_]+%.*");
@@ -23,11 +23,11 @@ final class SettingsFolder {
         }
         if (HOME.matcher(folder).matches()) {
             String home = System.getProperty("user.home");
-            String written = folder.startsWith("~/") ? home + folder.substring(1) : "the path written out, as " + home;
-            throw top.refuse("dataDir", folder, "nobody replaces ~ here", written);
+            String written = folder.startsWith("~/") ? home + folder.substring(1) : "the full path, such as " + home;
+            throw top.refuse("dataDir", folder, "~ is not expanded in settings", written);
         }
         if (VARIABLE.matcher(folder).find()) {
-            throw top.refuse("dataDir", folder, "nobody replaces variables here", "the path written out");
+            throw top.refuse("dataDir", folder, "variables are not expanded in settings", "the full path");
         }
         if (CURLY_QUOTE.matcher(folder).find()) {
             throw top.refuse("dataDir", folder, "a curly quote", "\" and ', or none");

@@ -144,7 +144,7 @@ public record SettingsLimits(
             throw section.refuse(
                     "dataBytesMax",
                     SettingsSection.inBytes(dataBytesMax),
-                    "nothing is left beside diskReserveBytes " + reserve,
+                    "it leaves no space beyond diskReserveBytes " + reserve,
                     "more than " + reserve);
         }
     }
@@ -170,7 +170,7 @@ public record SettingsLimits(
         if (value >= lineBytesMax()) {
             return;
         }
-        String need = "the largest write may take " + lineBytesMax() + " bytes";
+        String need = "the largest write may need " + lineBytesMax() + " bytes";
         if (section.has(key)) {
             throw section.refuse(
                     key, SettingsSection.inBytes(value), need, lineBytesMax() + ".." + SettingsSection.inBytes(max));

@@ -31,7 +31,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
             throw section.refuse(
                     "preferredRegion",
                     region,
-                    "no member is there",
+                    "no member is in this region",
                     regions.isEmpty() ? "the region of a member; none has one" : String.join(", ", regions));
         }
         return new SettingsPlacement(
@@ -54,10 +54,9 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
         boolean ranked = members.stream().mapToInt(this::rank).distinct().count() > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
         if (!ranked && !byLatency) {
-            return "leadership stays where it is";
+            return "leadership is not moved automatically";
         }
-        return "leadership returns to a member " + (ranked ? wanted : "")
-                + (ranked && byLatency ? ", " : "") + (byLatency ? "near the clients" : "")
-                + " that has been well for " + settleMillis + " ms";
+        return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
+                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms";
     }
 }

@@ -20,7 +20,7 @@ public record SettingsScrub(int everyMillis, long bytesPerSecondMax) {
     }
 
     String summary() {
-        return "all files read every " + everyMillis + " ms at up to " + SettingsSection.inBytes(bytesPerSecondMax)
-                + " a second";
+        return "all files verified every " + everyMillis + " ms at up to " + SettingsSection.inBytes(bytesPerSecondMax)
+                + " per second";
     }
 }

@@ -162,7 +162,7 @@ final class SettingsSection {
             throw refuse(
                     key,
                     text,
-                    unit + " is a power of 1024 to some and of 1000 to others",
+                    unit + " is ambiguous: it can mean a power of 1024 or of 1000",
                     count + " " + unit.charAt(0) + "iB or " + thousands);
         }
         long unit = 1L << (10 * power);
@@ -251,7 +251,10 @@ final class SettingsSection {
         }
         if (address.host().equals("0.0.0.0") || address.host().matches("[0:]+")) {
             throw refuse(
-                    key, text, "nobody can connect to it", "an address that the others can reach; see bindAddress");
+                    key,
+                    text,
+                    "other nodes and clients can't connect to it",
+                    "an address that the others can reach; see bindAddress");
         }
         return address;
     }

@@ -23,6 +23,6 @@ public record SettingsSnapshots(long everyLogBytes, long keepLogBytes, long byte
     String summary() {
         return "a snapshot every " + SettingsSection.inBytes(everyLogBytes) + " of log, "
                 + SettingsSection.inBytes(keepLogBytes) + " of log kept below it, written and sent at up to "
-                + SettingsSection.inBytes(bytesPerSecondMax) + " a second";
+                + SettingsSection.inBytes(bytesPerSecondMax) + " per second";
     }
 }

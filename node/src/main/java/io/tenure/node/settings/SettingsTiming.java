@@ -56,7 +56,7 @@ public final class SettingsTiming {
             throw top.refuse(
                     "adaptiveTiming",
                     "true",
-                    "leases of the assignment have a fixed length",
+                    "the profile assignment has leases of a fixed length",
                     "false, or profile lan or geo");
         }
         return adaptive;
@@ -76,8 +76,7 @@ public final class SettingsTiming {
             throw top.refuse(
                     "heartbeatMillis",
                     Integer.toString(heartbeat),
-                    "two of them must fit into the " + counted + " ms that a leader may count on of leaseMillis "
-                            + lease,
+                    "two heartbeats must fit into the " + counted + " ms that a leader can use of leaseMillis " + lease,
                     HEARTBEAT_MILLIS_MIN + ".." + fitting);
         }
         int fitting = lease;
@@ -87,7 +86,8 @@ public final class SettingsTiming {
         throw top.refuse(
                 "leaseMillis",
                 Integer.toString(lease),
-                "a leader may count on " + counted + " ms of it, less than two heartbeats of " + heartbeat + " ms",
+                "a leader can use only " + counted + " ms of it, which is less than two heartbeats of " + heartbeat
+                        + " ms",
                 fitting <= LEASE_MILLIS_MAX
                         ? fitting + ".." + LEASE_MILLIS_MAX
                         : leaseMin() + ".." + LEASE_MILLIS_MAX + " with a smaller heartbeatMillis");
@@ -106,7 +106,7 @@ public final class SettingsTiming {
                     "max",
                     Integer.toString(max),
                     "not larger than min " + min,
-                    min < ELECTION_MILLIS_MAX ? (min + 1) + ".." + ELECTION_MILLIS_MAX : "a larger one than min");
+                    min < ELECTION_MILLIS_MAX ? (min + 1) + ".." + ELECTION_MILLIS_MAX : "a value larger than min");
         }
         throw range.refuse(
                 "min",

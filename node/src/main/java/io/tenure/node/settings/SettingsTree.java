@@ -188,7 +188,7 @@ final class SettingsTree {
     }
 
     private SettingsException empty() {
-        return at(1, "the file is empty", "settings, of which nodeId, clusterId and members are needed");
+        return at(1, "the file is empty", "settings that include nodeId, clusterId and members");
     }
 
     private SettingsException notYaml(MarkedYamlEngineException e) {

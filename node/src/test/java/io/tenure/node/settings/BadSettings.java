@@ -56,7 +56,7 @@ public final class BadSettings {
     }
 
     private static void text() {
-        String empty = ":1: the file is empty; allowed: settings, of which nodeId, clusterId and members are needed";
+        String empty = ":1: the file is empty; allowed: settings that include nodeId, clusterId and members";
         whole("", empty);
         whole("\n\n", empty);
         whole("# nothing but a comment\n", empty);
@@ -197,8 +197,8 @@ public final class BadSettings {
                     bad,
                     ":5: members[1].peer: " + shown + " is not allowed: not an address" + address);
         }
-        String reach = " is not allowed: nobody can connect to it; allowed: an address that the others can reach; "
-                + "see bindAddress";
+        String reach = " is not allowed: other nodes and clients can't connect to it;"
+                + " allowed: an address that the others can reach; see bindAddress";
         replaced("127.0.0.1:7202", "0.0.0.0:7202", ":6: members[2].client: 0.0.0.0:7202" + reach);
         replaced("127.0.0.1:7202", "[::]:7202", ":6: members[2].client: [::]:7202" + reach);
         String same = "; allowed: one that no other member has";
@@ -228,16 +228,16 @@ public final class BadSettings {
         added("leaseMillis: 2 min", ":7: leaseMillis: 2 min is not allowed: not a whole number; allowed: 20..10000");
         added(
                 "leaseMillis: 100",
-                ":7: leaseMillis: 100 is not allowed: a leader may count on 96.0 ms of it, less than two heartbeats "
-                        + "of 50 ms; allowed: 105..10000");
+                ":7: leaseMillis: 100 is not allowed: a leader can use only 96.0 ms of it,"
+                        + " which is less than two heartbeats of 50 ms; allowed: 105..10000");
         added(
                 "heartbeatMillis: 200",
-                ":7: heartbeatMillis: 200 is not allowed: two of them must fit into the 341.0 ms that a leader may "
-                        + "count on of leaseMillis 350; allowed: 5..170");
+                ":7: heartbeatMillis: 200 is not allowed: two heartbeats must fit into the"
+                        + " 341.0 ms that a leader can use of leaseMillis 350; allowed: 5..170");
         added(
                 "heartbeatMillis: 5000\nleaseMillis: 10000",
-                ":8: leaseMillis: 10000 is not allowed: a leader may count on 9799.9 ms of it, less than two heartbeats "
-                        + "of 5000 ms; allowed: 20..10000 with a smaller heartbeatMillis");
+                ":8: leaseMillis: 10000 is not allowed: a leader can use only 9799.9 ms of it, which is less"
+                        + " than two heartbeats of 5000 ms; allowed: 20..10000 with a smaller heartbeatMillis");
         added("heartbeatMillis: 4", ":7: heartbeatMillis: 4 is not allowed: too small; allowed: 5..5000");
         added("heartbeatMillis: 5001", ":7: heartbeatMillis: 5001 is not allowed: too large; allowed: 5..5000");
         String assignment = "; allowed: 2000..10000";
@@ -247,12 +247,12 @@ public final class BadSettings {
                 ":8: leaseMillis: 10001 is not allowed: too large" + assignment);
         added(
                 "profile: assignment\nclockDriftMax: 0.2\nleaseMillis: 2000\nheartbeatMillis: 1000",
-                ":9: leaseMillis: 2000 is not allowed: a leader may count on 1331.3 ms of it, less than two heartbeats "
-                        + "of 1000 ms; allowed: 3003..10000");
+                ":9: leaseMillis: 2000 is not allowed: a leader can use only 1331.3 ms of it,"
+                        + " which is less than two heartbeats of 1000 ms; allowed: 3003..10000");
         added(
                 "profile: assignment\nadaptiveTiming: true",
-                ":8: adaptiveTiming: true is not allowed: leases of the assignment have a fixed length; allowed: false, "
-                        + "or profile lan or geo");
+                ":8: adaptiveTiming: true is not allowed: the profile assignment has"
+                        + " leases of a fixed length; allowed: false, or profile lan or geo");
         String election = "; allowed: 10..60000";
         added(
                 "electionTimeoutMillis: 500",
@@ -301,10 +301,10 @@ public final class BadSettings {
         added("dataDir: “data”", ":7: dataDir: “data” is not allowed: a curly quote; allowed: \" and ', or none");
         added(
                 "dataDir: $HOME",
-                ":7: dataDir: $HOME is not allowed: nobody replaces variables here; allowed: the path written out");
-        added("dataDir: \"\"", ":7: dataDir: \"\" is not allowed; allowed: the path of a folder");
-        added("dataDir: \"  \"", ":7: dataDir:    is not allowed; allowed: the path of a folder");
-        added("dataDir: \"a\\0b\"", ":7: dataDir: a?b is not allowed; allowed: the path of a folder");
+                ":7: dataDir: $HOME is not allowed: variables are not expanded in settings; allowed: the full path");
+        added("dataDir: \"\"", ":7: dataDir: \"\" is not allowed; allowed: the path of a directory");
+        added("dataDir: \"  \"", ":7: dataDir:    is not allowed; allowed: the path of a directory");
+        added("dataDir: \"a\\0b\"", ":7: dataDir: a?b is not allowed; allowed: the path of a directory");
         added(
                 "dump: off",
                 ":7: dump: off is not allowed: not a group of settings; "
@@ -329,8 +329,8 @@ public final class BadSettings {
                 ":8: limits.valueBytesMax: 9 MiB is not allowed: too large; allowed: 1..8 MiB");
         added(
                 "limits:\n  valueBytesMax: 1 MB",
-                ":8: limits.valueBytesMax: 1 MB is not allowed: MB is a power of 1024 to some and of 1000 to "
-                        + "others; allowed: 1 MiB or 1000000");
+                ":8: limits.valueBytesMax: 1 MB is not allowed: MB is ambiguous: it can"
+                        + " mean a power of 1024 or of 1000; allowed: 1 MiB or 1000000");
         added(
                 "limits: {valueBytesMax: 99999999999 GiB}",
                 ":7: limits.valueBytesMax: 99999999999 GiB is not allowed: too large; allowed: 1..8 MiB");
@@ -360,16 +360,16 @@ public final class BadSettings {
                         + "allowed: 8192..65536");
         added(
                 "limits: {uncommittedBytesMax: 1 MiB}",
-                ":7: limits.uncommittedBytesMax: 1 MiB is not allowed: the largest write may take 6316096 bytes; "
-                        + "allowed: 6316096..4 GiB");
+                ":7: limits.uncommittedBytesMax: 1 MiB is not allowed: the largest"
+                        + " write may need 6316096 bytes; allowed: 6316096..4 GiB");
         added(
                 "limits: {peerQueueBytesMax: 1 MiB}",
-                ":7: limits.peerQueueBytesMax: 1 MiB is not allowed: the largest write may take 6316096 bytes; "
-                        + "allowed: 6316096..512 MiB");
+                ":7: limits.peerQueueBytesMax: 1 MiB is not allowed: the largest"
+                        + " write may need 6316096 bytes; allowed: 6316096..512 MiB");
         added(
                 "limits: {dataBytesMax: 64 MiB}",
-                ":7: limits.dataBytesMax: 64 MiB is not allowed: nothing is left beside diskReserveBytes 64 MiB; "
-                        + "allowed: more than 64 MiB");
+                ":7: limits.dataBytesMax: 64 MiB is not allowed: it leaves no space"
+                        + " beyond diskReserveBytes 64 MiB; allowed: more than 64 MiB");
     }
 
     private static void placement() {
@@ -383,11 +383,11 @@ public final class BadSettings {
         replaced("{id: 1, ", "{id: 1, region: us east, ", ":5: members[1].region: us east is not allowed" + region);
         added(
                 "placement: {preferredRegion: us-east1}",
-                ":7: placement.preferredRegion: us-east1 is not allowed: no member is there; allowed: the region of a member;"
-                        + " none has one");
+                ":7: placement.preferredRegion: us-east1 is not allowed: no member is in"
+                        + " this region; allowed: the region of a member; none has one");
         whole(
                 GOOD.replace("{id: 1, ", "{id: 1, region: eu, ") + "placement: {preferredRegion: us}\n",
-                ":7: placement.preferredRegion: us is not allowed: no member is there; allowed: eu");
+                ":7: placement.preferredRegion: us is not allowed: no member is in this region; allowed: eu");
         added(
                 "placement: {settleMillis: 699}",
                 ":7: placement.settleMillis: 699 is not allowed: too small; allowed: 700..3600000");

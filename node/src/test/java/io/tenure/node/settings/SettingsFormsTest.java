@@ -89,8 +89,8 @@ final class SettingsFormsTest {
         String home = System.getProperty("user.home");
         assertRefused(
                 "dataDir: ~/tenure",
-                ":7: dataDir: ~/tenure is not allowed: nobody replaces ~ here; allowed: " + home + "/tenure");
-        String variable = " is not allowed: nobody replaces variables here; allowed: the path written out";
+                ":7: dataDir: ~/tenure is not allowed: ~ is not expanded in settings; allowed: " + home + "/tenure");
+        String variable = " is not allowed: variables are not expanded in settings; allowed: the full path";
         assertRefused("dataDir: ${HOME}/tenure", ":7: dataDir: ${HOME}/tenure" + variable);
         assertRefused("dataDir: /data/$USER", ":7: dataDir: /data/$USER" + variable);
         assertRefused("dataDir: '%APPDATA%/tenure'", ":7: dataDir: %APPDATA%/tenure" + variable);

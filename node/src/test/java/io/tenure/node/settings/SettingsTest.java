@@ -166,11 +166,12 @@ final class SettingsTest {
                         "profile lan: heartbeat 50 ms, lease 350 ms, election timeout 400..700 ms, "
                                 + "clock drift up to 0.1, no strictLease",
                         "threading shared, log level info",
-                        "leadership stays where it is",
-                        "dump.txt with up to 2000 lines a second on entries and requests, 64 MiB each, 2 older ones kept",
+                        "leadership is not moved automatically",
+                        "dump.txt with up to 2000 lines per second about entries and"
+                                + " requests, rotated at 64 MiB, 2 older files kept",
                         "a snapshot every 128 MiB of log, 64 MiB of log kept below it, written and sent at up to 64 MiB "
-                                + "a second",
-                        "all files read every 30000 ms at up to 4 MiB a second",
+                                + "per second",
+                        "all files verified every 30000 ms at up to 4 MiB per second",
                         "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, clientRingBytes 16 MiB, "
                                 + "sessionsMax 10000, requestWindow 4096, outstandingRequestsMax 65536, "
                                 + "outstandingPerConnectionMax 8192, peerQueueBytesMax 64 MiB, batchBytesMax 1 MiB, "
@@ -202,7 +203,7 @@ final class SettingsTest {
         assertThat(settings.members().stream().map(settings.placement()::rank)).containsExactly(100, 101, 102);
         assertThat(settings.summary())
                 .contains("  node 0 (eu): peers 127.0.0.1:7100, clients 127.0.0.1:7200, priority 100\n")
-                .contains("\nleadership returns to a member in us that has been well for 10000 ms\n");
+                .contains("\nleadership returns to a member in us that has been healthy for 10000 ms\n");
     }
 
     @Test
@@ -268,7 +269,7 @@ final class SettingsTest {
     void refusesWhatIsNoReadableFile() throws IOException {
         Path missing = folder.resolve("missing.yaml");
         assertRefused(missing, missing + ": no such file; allowed: a settings file");
-        assertRefused(folder, folder + ": is a folder; allowed: a settings file");
+        assertRefused(folder, folder + ": is a directory; allowed: a settings file");
 
         Path huge = folder.resolve("huge.yaml");
         Files.write(huge, new byte[300_000]);
