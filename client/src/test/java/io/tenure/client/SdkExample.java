@@ -2,7 +2,7 @@ package io.tenure.client;
 
 import java.util.Optional;
 
-/** The SDK in twenty lines, as docs/clients.md shows it. */
+/** The first example of docs/java-sdk.md. */
 public final class SdkExample {
     private SdkExample() {}
 
@@ -11,12 +11,12 @@ public final class SdkExample {
         try (TenureClient client = TenureClient.connect(addresses)) { // "127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202"
             try {
                 client.set("name1", "Sam");
-            } catch (OutcomeUnknownException e) { // done or not? ask again: it takes effect once
-                client.ask(e.requestId().orElseThrow());
-            } catch (NotDoneException e) { // certainly not done
+            } catch (OutcomeUnknownException e) { // The write may have been applied.
+                client.ask(e.requestId().orElseThrow()); // Retries it; it is applied at most once.
+            } catch (NotDoneException e) { // The write was not applied.
                 System.err.println(e.getMessage());
             }
-            return client.setAsync("name2", "Drake") // pipelined; 16,384 may be under way
+            return client.setAsync("name2", "Drake") // Asynchronous calls are pipelined.
                     .thenCompose(done -> client.getAsync("name1"))
                     .join();
         }

@@ -14,36 +14,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The examples of docs/clients.md, as they stand there. */
+/** The example of operations in docs/java-sdk.md. */
 final class OperationsExample {
     private OperationsExample() {}
 
     static void run(TenureClient client, PrintStream out) {
-        // A counter.
+        // Add to a counter.
         client.add("visits", 1);
         out.println(client.add("visits", 10).sum()); // 11
 
-        // A lock, which only its holder gives back.
+        // Create a key only if it is absent, and delete it only if it has the expected value.
         out.println(client.set("lock", "sam", absent("lock")).held()); // true
         WriteResult second = client.set("lock", "drake", absent("lock"));
         out.println(second.conflict().flatMap(conflict -> conflict.found().value())); // Optional[sam]
         out.println(client.delete("lock", hasValue("lock", "sam")).held()); // true
 
-        // Several keys at once.
+        // Write and read several keys atomically.
         client.setAll(new TreeMap<>(Map.of("sam", "100", "drake", "0")));
         Versioned sam = client.getAll(List.of("sam", "drake")).get(0);
         out.println(sam.value()); // Optional[100]
 
-        // A transaction, unless somebody has changed what was read.
+        // Run a transaction only if the key has not changed since it was read.
         Transaction pay = Transaction.when(hasRevision("sam", sam.revision()))
                 .then(Step.add("sam", -30), Step.add("drake", 30), Step.delete("visits"));
         out.println(client.execute(pay).held()); // true
         out.println(client.execute(pay).held()); // false
 
-        // A deletion tells whether there was something.
+        // A delete reports whether the key existed.
         out.println(client.delete("visits").changed()); // false
 
-        // Any bytes.
+        // Keys and values can be binary.
         client.setBytes(new byte[] {-1}, new byte[0]);
         out.println(client.getBytes(new byte[] {-1}).orElseThrow().length); // 0
     }

@@ -70,7 +70,7 @@ final class OperationsTest {
     @Test
     void theExamplesPrintWhatTheirPageSaysAndTheLogTellsEffects() throws IOException {
         start("");
-        checkExample("OperationsExample", OperationsExample::run);
+        checkExample("java-sdk.md", "OperationsExample", OperationsExample::run);
         // A slow machine may add NO-OPs, by resends and elections.
         assertThat(Files.readAllLines(file("logs.txt")))
                 .map(line -> line.replaceAll(" \\d+$", ""))
@@ -86,14 +86,15 @@ final class OperationsTest {
                         "SET \\xff \\e");
     }
 
-    private void checkExample(String name, BiConsumer<TenureClient, PrintStream> example) throws IOException {
+    private void checkExample(String page, String name, BiConsumer<TenureClient, PrintStream> example)
+            throws IOException {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         example.accept(client, new PrintStream(printed, true, StandardCharsets.UTF_8));
         List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/node/" + name + ".java")).stream()
                 .filter(line -> line.startsWith(" ".repeat(8)))
                 .map(line -> line.substring(8))
                 .toList();
-        assertThat(Files.readAllLines(Path.of("../docs/clients.md")))
+        assertThat(Files.readAllLines(Path.of("../docs", page)))
                 .filteredOn(line -> !line.isEmpty())
                 .containsSequence(code);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
@@ -106,8 +107,8 @@ final class OperationsTest {
     @Test
     void theExamplesOfRangesAndRecipesPrintWhatTheirPageSays() throws IOException {
         start("");
-        checkExample("RangesExample", RangesExample::run);
-        checkExample("RecipesExample", RecipesExample::run);
+        checkExample("java-sdk.md", "RangesExample", RangesExample::run);
+        checkExample("recipes.md", "RecipesExample", RecipesExample::run);
     }
 
     @Test

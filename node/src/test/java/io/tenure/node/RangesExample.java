@@ -11,19 +11,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** An example of docs/clients.md, as it stands there. */
+/** The example of scans, TTLs and watches in docs/java-sdk.md. */
 final class RangesExample {
     private RangesExample() {}
 
     static void run(TenureClient client, PrintStream out) {
-        // Keys in order.
+        // Scan and count the keys with a prefix.
         client.setAll(Map.of("user/ann", "1", "user/bob", "2", "user/cy", "3"));
         KeyRange users = KeyRange.prefix("user/");
         Page page = client.scan(Scan.of(users).reversed().withLimit(2));
         out.println(page.entries().stream().map(KeyEntry::key).toList()); // [user/cy, user/bob]
         out.println(client.count(users)); // 3
 
-        // A key that goes by itself, and a watch that tells of it.
+        // Give a key a TTL, and watch it expire.
         client.expire("user/bob", Duration.ofMillis(100));
         Watch watch = client.watch(users, page.position());
         List<KeyEntry> changes = List.of();

@@ -11,33 +11,33 @@ import io.tenure.client.recipes.Registry;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** An example of docs/clients.md, as it stands there. */
+/** The example of docs/recipes.md. */
 final class RecipesExample {
     private RecipesExample() {}
 
     static void run(TenureClient client, PrintStream out) {
         try (KeepAlive alive = new KeepAlive(client, Duration.ofSeconds(10))) {
-            // A lock, and a write that only its holder can make.
+            // Take a lock, and make a write that succeeds only while the lock is held.
             FencedLock lock = new FencedLock(alive, "locks/report", "sam");
             try (HeldKey held = lock.acquire(Duration.ofSeconds(30)).orElseThrow()) {
                 out.println(client.set("report", "done", held.guard()).held()); // true
             }
 
-            // An election.
+            // Elect a leader.
             Election election = new Election(alive, "billing/leader");
-            try (HeldKey office = election.campaign("host-a")) {
-                out.println(office.isHeld() + " " + election.leader()); // true Optional[host-a]
+            try (HeldKey leadership = election.campaign("host-a")) {
+                out.println(leadership.isHeld() + " " + election.leader()); // true Optional[host-a]
             }
 
-            // A counter.
+            // Add to a counter.
             out.println(new Counter(client, "invoices").add(1)); // 1
 
-            // A registry.
+            // Register a service instance.
             Registry registry = new Registry(alive, "billing/instances/");
             Registry.Registration listed = registry.register("host-a", "10.0.0.7:80");
             out.println(registry.instances()); // {host-a=10.0.0.7:80}
 
-            // A cached view.
+            // Keep a local copy of the keys with a prefix.
             try (CachedView view = new CachedView(client, "billing/")) {
                 out.println(view.get("billing/instances/host-a")); // Optional[10.0.0.7:80]
             }

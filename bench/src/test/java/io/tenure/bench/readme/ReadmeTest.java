@@ -28,7 +28,7 @@ final class ReadmeTest {
                 .filter(line -> line.startsWith(indent))
                 .map(line -> line.substring(indent.length()) + "\n")
                 .collect(Collectors.joining());
-        assertThat(Readme.read("docs/clients.md").blockAfter("## The SDK", "java"))
+        assertThat(Readme.read("docs/java-sdk.md").blockAfter("## A first program", "java"))
                 .isEqualTo(body);
     }
 
@@ -44,22 +44,20 @@ final class ReadmeTest {
         List<String> lines = Readme.read().lines();
         int table = lines.indexOf("| | " + String.join(" | ", titles) + " |");
         assertThat(table).as("the table of %s", titles).isPositive();
-        assertThat(lines.subList(table + 2, table + 9))
+        assertThat(lines.subList(table + 2, table + 8))
                 .containsExactly(
-                        "| SET/s, 1,024 under way | " + medians(results, "W1024 SET/s", "%,.0f"),
-                        "| SET/s, 64 under way | " + medians(results, "W64 SET/s", "%,.0f"),
-                        "| SET/s, 64 clients with one each | " + medians(results, "M64 SET/s", "%,.0f"),
+                        "| SET/s, 1,024 in flight | " + medians(results, "W1024 SET/s", "%,.0f"),
+                        "| SET/s, 64 in flight | " + medians(results, "W64 SET/s", "%,.0f"),
                         "| SET, one at a time, p50 | " + medians(results, "W1 p50, us", "%s ms"),
                         "| SET, one at a time, p99 | " + medians(results, "W1 p99, us", "%s ms"),
-                        "| linearizable GET/s, 64 under way | " + medians(results, "R64 GET/s", "%,.0f"),
-                        "| longest gap after `kill -9` of the leader | "
+                        "| Linearizable GET/s, 64 in flight | " + medians(results, "R64 GET/s", "%,.0f"),
+                        "| Longest outage after `kill -9` of the leader | "
                                 + medians(results, "longest gap after kill -9 of the leader, ms", "%s s"));
     }
 
-    /** Not the floors, nor other forms of Tenure. */
+    /** The README shows Tenure, the system with the highest write throughput, and etcd. */
     private static boolean isInTable(JsonNode system) {
-        String name = system.get("name").asText();
-        return !name.endsWith("echo") && !name.startsWith("tenure-");
+        return List.of("tenure", "aeron", "etcd").contains(system.get("name").asText());
     }
 
     /** The cells of a row; with %s a thousandth of each figure, to two digits. */
