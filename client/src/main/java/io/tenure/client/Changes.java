@@ -3,7 +3,10 @@ package io.tenure.client;
 import io.tenure.client.logic.WatchLogic;
 import java.util.List;
 
-/** What a {@link Watch} tells at a time. Who applies each in turn to a map has the keys as they were at {@link #position}. Immutable. */
+/**
+ * One batch of changes from a {@link Watch}. If you apply each batch in order to a map, the map shows the keys as they were at
+ * {@link #position}. It is immutable.
+ */
 public final class Changes {
     private final WatchLogic.Told told;
     private final List<KeyEntry> entries;
@@ -13,35 +16,40 @@ public final class Changes {
         entries = told.changes().stream().map(KeyEntry::new).toList();
     }
 
-    /** In the order in which they happened, with all of a transaction or none; empty if nothing has. */
+    /**
+     * Returns the changes in the order in which they happened, or an empty list if there were none. A transaction is never split between
+     * batches.
+     */
     public List<KeyEntry> entries() {
         return entries;
     }
 
-    /** Whether this is a part of a listing, which tells what keys are and not each step by which they came to be so. */
+    /** Returns whether this batch is part of a listing, which gives the current state of keys and not each intermediate change. */
     public boolean isResync() {
         return told.isResync();
     }
 
-    /** Whether all keys that were told before are to be forgotten first: those that still exist follow. */
+    /** Returns whether you must discard all keys that you received earlier. The keys that still exist follow in this listing. */
     public boolean startsOver() {
         return told.startsOver();
     }
 
-    /** Whether all that was told is one state of the store; false until the last part of a listing. */
+    /** Returns whether the batches so far add up to one state of the store. During a listing, this is false until the last batch. */
     public boolean isComplete() {
         return told.index() != WatchLogic.UNLISTED;
     }
 
-    /** All is told up to here. {@link WatchPosition#START} unless it {@link #isComplete}. */
+    /** Returns the position up to which all changes are delivered. It is {@link WatchPosition#START} while {@link #isComplete} is false. */
     public WatchPosition position() {
         return new WatchPosition(told.index());
     }
 
     /**
-     * For who takes {@link #entries} one by one: a watch from here tells what follows that entry, and all of its transaction again unless it
-     * is the last of that. {@link WatchPosition#START} within a listing.
+     * Returns the position from which to resume after one entry, for callers that process {@link #entries} one by one. Unless the entry is
+     * the last of its transaction, a watch from that position delivers the whole transaction again. Inside a listing, the position is
+     * {@link WatchPosition#START}.
      *
+     * @param entry an index into {@link #entries}
      * @throws IndexOutOfBoundsException if there is no such entry
      */
     public WatchPosition positionAfter(int entry) {

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * How a client behaves. Made by {@link #of}, changed by the methods that begin with {@code with}; each returns a copy.
+ * The options of a {@link TenureClient}. Start with {@link #of}; each {@code with} method returns a modified copy.
  *
- * @param addresses client addresses of the cluster, host:port; not all are needed, the others are learnt
- * @param timeout from the call to its outcome, inner retries included; 10 s
- * @param attemptTimeout after which another node is tried; 1 s
- * @param readMode of reads that don't say; {@link ReadMode#LEASE}
- * @param outstandingMax calls that may wait at once, one more fails at once; 16,384
- * @param outstandingBytesMax bytes of keys and values that may wait at once; 64 MiB
- * @param nativeTransport whether the kernel's epoll is used where there is one; true. Loading it takes a moment
+ * @param addresses the client addresses of nodes, as {@code host:port}. The client learns the remaining ones from the cluster.
+ * @param timeout the time limit of a call, including all retries, from 1 ms to 1 day. The default is 10 s.
+ * @param attemptTimeout how long the client waits for one node before it tries another, from 1 ms to 1 day. The default is 1 s.
+ * @param readMode the mode of reads that do not specify one. The default is {@link ReadMode#LEASE}.
+ * @param outstandingMax the maximum number of calls in flight. A further call fails at once. The default is 16,384.
+ * @param outstandingBytesMax the maximum size of the keys and values of all calls in flight. The default is 64 MiB.
+ * @param nativeTransport whether to use epoll where it is available, which takes a moment to load. The default is true.
  */
 public record ClientOptions(
         List<String> addresses,
@@ -27,7 +27,11 @@ public record ClientOptions(
         boolean nativeTransport) {
     private static final Duration LONGEST = Duration.ofDays(1);
 
-    /** Checks all of it. */
+    /**
+     * Validates the options.
+     *
+     * @throws IllegalArgumentException if an address is missing or malformed, or a value is out of range
+     */
     public ClientOptions {
         addresses = List.copyOf(Objects.requireNonNull(addresses, "addresses is null"));
         if (addresses.isEmpty()) {
@@ -43,10 +47,10 @@ public record ClientOptions(
     }
 
     /**
-     * The usual behaviour.
+     * Returns the default options for the given addresses.
      *
-     * @param addresses separated by commas, {@code "host:port,host:port"}
-     * @throws IllegalArgumentException if one is no address; the message says which
+     * @param addresses separated by commas, as {@code "host:port,host:port"}
+     * @throws IllegalArgumentException if an address is malformed; the message names it
      */
     public static ClientOptions of(String addresses) {
         List<String> all = new ArrayList<>();
@@ -61,30 +65,33 @@ public record ClientOptions(
                 all, Duration.ofSeconds(10), Duration.ofSeconds(1), ReadMode.LEASE, 16_384, 64L << 20, true);
     }
 
-    /** The mode of reads that must be linearizable: {@link ReadMode#QUORUM} if that is the {@link #readMode}, otherwise {@link ReadMode#LEASE}. */
+    /**
+     * Returns the mode for reads that must be linearizable: {@link ReadMode#QUORUM} if that is the {@link #readMode}, and otherwise
+     * {@link ReadMode#LEASE}.
+     */
     public ReadMode linearizableReadMode() {
         return readMode == ReadMode.QUORUM ? ReadMode.QUORUM : ReadMode.LEASE;
     }
 
-    /** With another time from the call to its outcome. */
+    /** Returns a copy with the given {@link #timeout}, which must be from 1 ms to 1 day. */
     public ClientOptions withTimeout(Duration newTimeout) {
         return new ClientOptions(
                 addresses, newTimeout, attemptTimeout, readMode, outstandingMax, outstandingBytesMax, nativeTransport);
     }
 
-    /** With another time after which another node is tried. */
+    /** Returns a copy with the given {@link #attemptTimeout}, which must be from 1 ms to 1 day. */
     public ClientOptions withAttemptTimeout(Duration newAttemptTimeout) {
         return new ClientOptions(
                 addresses, timeout, newAttemptTimeout, readMode, outstandingMax, outstandingBytesMax, nativeTransport);
     }
 
-    /** With another mode for reads that don't say. */
+    /** Returns a copy with the given default {@link #readMode}. */
     public ClientOptions withReadMode(ReadMode newReadMode) {
         return new ClientOptions(
                 addresses, timeout, attemptTimeout, newReadMode, outstandingMax, outstandingBytesMax, nativeTransport);
     }
 
-    /** With other bounds on what may wait. */
+    /** Returns a copy with the given limits on the number and the bytes of calls in flight. Both must be at least 1. */
     public ClientOptions withOutstanding(int newOutstandingMax, long newOutstandingBytesMax) {
         return new ClientOptions(
                 addresses,
@@ -96,7 +103,7 @@ public record ClientOptions(
                 nativeTransport);
     }
 
-    /** With or without the kernel's epoll. */
+    /** Returns a copy that does or does not use epoll where it is available. */
     public ClientOptions withNativeTransport(boolean newNativeTransport) {
         return new ClientOptions(
                 addresses, timeout, attemptTimeout, readMode, outstandingMax, outstandingBytesMax, newNativeTransport);

@@ -10,37 +10,42 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Every known node's view of itself, asked at about the same time.
+ * The status that each known node reported, at about the same time.
  *
- * @param cluster id of the cluster, empty if no node answered
- * @param leader id of the node that leads in the largest term, if one does
- * @param nodes by id, those of unknown id last
- * @param placement what each node would be like as leader, as that one sees it; empty if it has not told
+ * @param cluster the cluster ID, or an empty string if no node responded
+ * @param leader the ID of the leader with the highest term, or empty if no node is the leader
+ * @param nodes the nodes in the order of their IDs, followed by those whose ID is unknown
+ * @param placement the leader's estimate of client latency with each node as leader, or empty if it reported none
  */
 public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes, Optional<Placement> placement) {
-    /** Keeps a copy of the list. */
+    /** Copies the list of nodes. */
     public ClusterStatus {
         nodes = List.copyOf(nodes);
     }
 
     /**
-     * One node. Without a report it was unreachable.
+     * One node and its report.
      *
-     * @param id empty if neither the node nor another one has told it
-     * @param address host:port by which it was asked
-     * @param error why there is no report, empty if there is one
+     * @param id the node's ID, or empty if no node has reported it
+     * @param address the {@code host:port} at which the client contacted the node
+     * @param report the node's status, or empty if the node was unreachable
+     * @param error the reason why there is no report, or an empty string if there is one
      */
     public record Node(OptionalInt id, String address, Optional<Report> report, String error) {}
 
     /**
-     * What a node says of itself.
+     * The status that a node reports about itself.
      *
-     * @param role LEADER, FOLLOWER or CANDIDATE
-     * @param leader id of the leader that it knows, -1 if none
-     * @param leaseLeftMillis of its own lease, -1 if it has none
-     * @param timing as it is now, as it may change by itself; empty if the node is too old to tell
-     * @param trouble what keeps it from doing all its work, a full disk say; empty if nothing does
-     * @param numbers what else can be watched, by name
+     * @param role {@code LEADER}, {@code FOLLOWER} or {@code CANDIDATE}
+     * @param term the node's current Raft term
+     * @param leader the ID of the leader that the node knows, or -1 if it knows none
+     * @param leaseLeftMillis the remaining time of the node's own lease, or -1 if it has none
+     * @param lastIndex the index of the last entry in its log
+     * @param commitIndex the index of the last entry that it knows to be committed
+     * @param appliedIndex the index of the last entry that it has applied
+     * @param timing its current timing, which adaptive timing may change, or empty if the node is too old to report it
+     * @param trouble a problem that limits the node, such as a full disk, or an empty string if there is none
+     * @param numbers further metrics, by name
      */
     public record Report(
             String role,
@@ -53,12 +58,12 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
             Optional<Timing> timing,
             String trouble,
             Map<String, Long> numbers) {
-        /** Keeps a copy of the numbers, in the order of their names. */
+        /** Copies the metrics, sorted by name. */
         public Report {
             numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));
         }
 
-        /** Of a node that tells no more than that. */
+        /** Creates a report without further metrics. */
         public Report(
                 String role,
                 long term,
@@ -79,26 +84,30 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
     }
 
     /**
-     * Heartbeat, lease and election timeout of a node.
+     * The heartbeat interval, lease duration and election timeout of a node.
      *
-     * @param leaseMillis that it asks for if it leads
+     * @param heartbeatMillis the time between two heartbeats
+     * @param leaseMillis the lease duration that the node requests when it is the leader
+     * @param electionTimeoutMinMillis the shortest election timeout
+     * @param electionTimeoutMaxMillis the longest election timeout
      */
     public record Timing(
             long heartbeatMillis, long leaseMillis, long electionTimeoutMinMillis, long electionTimeoutMaxMillis) {}
 
     /**
-     * What clients would wait for if other nodes led.
+     * The latency that clients could expect with each node as the leader.
      *
-     * @param outlooks by id
-     * @param reads of late that this rests on; if there were no writes either, it is as if clients were spread evenly over the nodes
+     * @param outlooks the estimate for each node, in the order of their IDs
+     * @param reads the number of recent reads on which the estimates are based
+     * @param writes the number of recent writes. If both numbers are 0, clients are assumed to be spread evenly over the nodes.
      */
     public record Placement(List<Outlook> outlooks, long reads, long writes) {
-        /** Keeps a copy of the list. */
+        /** Copies the list of estimates. */
         public Placement {
             outlooks = List.copyOf(outlooks);
         }
 
-        /** Where requests would take least on average; empty if nothing is known of any node. */
+        /** Returns the ID of the node that would give the lowest mean latency as leader, or empty if there are no estimates. */
         public OptionalInt fastest() {
             return outlooks.stream()
                     .filter(each -> each.waits().isPresent())
@@ -115,15 +124,16 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
     }
 
     /**
-     * One node in the leader's place.
+     * The estimate for one node as the leader.
      *
-     * @param region empty if it is not known
-     * @param rank how much the settings want it to lead: the more, the larger
-     * @param fit whether it could take over now
-     * @param waits empty if too few distances are known
+     * @param node the node's ID
+     * @param region its region, or an empty string if that is unknown
+     * @param rank how strongly the settings prefer it as leader; a higher rank is preferred
+     * @param fit whether it could take over leadership now
+     * @param waits the estimated latency, or empty if too few round-trip times are known
      */
     public record Outlook(int node, String region, int rank, boolean fit, Optional<Waits> waits) {}
 
-    /** What distance alone takes: on average, and 99 of 100 requests at most. */
+    /** The mean and p99 latency of reads and writes that network distance alone causes, in microseconds. */
     public record Waits(long readMeanMicros, long readP99Micros, long writeMeanMicros, long writeP99Micros) {}
 }

@@ -5,8 +5,9 @@ import io.tenure.protocol.Messages;
 import io.tenure.protocol.proto.KeyCondition;
 
 /**
- * Something about one key that must hold for a write to be made. The leader judges it where the write would stand in its log, so nothing comes
- * in between. Immutable. Text with half a surrogate pair is refused by {@link InvalidRequestException}.
+ * A test on one key that must succeed for a write to be applied. The leader evaluates it at the write's position in the log, so no other
+ * write can come in between. It is immutable. The factory methods throw {@link InvalidRequestException} for a string with an unpaired
+ * surrogate.
  */
 public final class Condition {
     final KeyCondition wire;
@@ -15,42 +16,42 @@ public final class Condition {
         this.wire = wire.build();
     }
 
-    /** There is no such key. */
+    /** Returns a condition that succeeds if the key does not exist. */
     public static Condition absent(String key) {
         return new Condition(of(Utf8.encode("key", key)).setPresent(false));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #absent(String)}, for binary data. */
     public static Condition absent(byte[] key) {
         return new Condition(of(Utf8.copy("key", key)).setPresent(false));
     }
 
-    /** The key is there, with any value, the empty one too. */
+    /** Returns a condition that succeeds if the key exists, even with an empty value. */
     public static Condition present(String key) {
         return new Condition(of(Utf8.encode("key", key)).setPresent(true));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #present(String)}, for binary data. */
     public static Condition present(byte[] key) {
         return new Condition(of(Utf8.copy("key", key)).setPresent(true));
     }
 
-    /** The key is there with this value. */
+    /** Returns a condition that succeeds if the key exists and has this value. */
     public static Condition hasValue(String key, String value) {
         return new Condition(of(Utf8.encode("key", key)).setValue(Utf8.encode("value", value)));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #hasValue(String, String)}, for binary data. */
     public static Condition hasValue(byte[] key, byte[] value) {
         return new Condition(of(Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
     }
 
-    /** The key has not changed since an answer told this revision of it; 0 is that of an absent key. */
+    /** Returns a condition that succeeds if the key still has this revision. An absent key has revision 0. */
     public static Condition hasRevision(String key, long revision) {
         return new Condition(of(Utf8.encode("key", key)).setRevision(revision));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #hasRevision(String, long)}, for binary data. */
     public static Condition hasRevision(byte[] key, long revision) {
         return new Condition(of(Utf8.copy("key", key)).setRevision(revision));
     }
@@ -69,7 +70,7 @@ public final class Condition {
         return Messages.hash(wire);
     }
 
-    /** Without the value, which may be long. */
+    /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {
         return wire.getKey().toStringUtf8()

@@ -1,9 +1,10 @@
 package io.tenure.client;
 
 /**
- * Why a write did not hold.
+ * The reason why a conditional write or an addition changed nothing.
  *
- * @param position of the first condition that did not, from 0; the steps count on from the last one, for an addition that had no sum
- * @param found its key, as a linearizable read would have told it
+ * @param position the index of the first condition that failed, starting at 0. For an addition that failed, it is the number of conditions
+ *     plus the index of that step.
+ * @param found the state of the key in question, as a linearizable read would have returned it
  */
 public record Conflict(int position, Versioned found) {}

@@ -1,6 +1,6 @@
 package io.tenure.client;
 
-/** Certainly not done, and never will be: the message names the rule and the limit that the request breaks. */
+/** The request had no effect, because it breaks the rule or limit that the message names. Correct it before you send it again. */
 public final class InvalidRequestException extends TenureException {
     private static final long serialVersionUID = 1L;
 

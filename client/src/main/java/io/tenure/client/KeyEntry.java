@@ -6,7 +6,7 @@ import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.KeyState;
 import java.util.Objects;
 
-/** A key as a scan has found it, or as a change has left it. Immutable. */
+/** A key and its value, as a scan found it or as a watched change left it. It is immutable. */
 public final class KeyEntry {
     final KeyState wire;
 
@@ -15,38 +15,38 @@ public final class KeyEntry {
     }
 
     /**
-     * The key as text.
+     * Returns the key as text.
      *
-     * @throws IllegalStateException if it is no UTF-8
+     * @throws IllegalStateException if the key is not valid UTF-8; use {@link #keyBytes}
      */
     public String key() {
         return Utf8.decode("the key", wire.getKey());
     }
 
-    /** A copy of the key. */
+    /** Returns a copy of the key's bytes. */
     public byte[] keyBytes() {
         return wire.getKey().toByteArray();
     }
 
-    /** Whether the change was a deletion, by a client or by expiry. */
+    /** Returns whether the change deleted the key, either on a client's request or because its TTL expired. */
     public boolean isDeleted() {
         return !wire.getVersion().hasValue();
     }
 
-    /** Whether the key is UTF-8. */
+    /** Returns whether the key is valid UTF-8. */
     public boolean isKeyText() {
         return wire.getKey().isValidUtf8();
     }
 
-    /** Whether the value is UTF-8. */
+    /** Returns whether the value is valid UTF-8. */
     public boolean isValueText() {
         return wire.getVersion().getValue().isValidUtf8();
     }
 
     /**
-     * The value as text; empty for a deletion, and in a scan of keys only.
+     * Returns the value as text. It is the empty string for a deleted key, and in a scan with {@link Scan#keysOnly}.
      *
-     * @throws IllegalStateException if it is no UTF-8
+     * @throws IllegalStateException if the value is not valid UTF-8; use {@link #valueBytes}
      */
     public String value() {
         ByteString value = wire.getVersion().getValue();
@@ -57,12 +57,12 @@ public final class KeyEntry {
         return Utf8.decode("the value of key \"" + key + '"', value);
     }
 
-    /** A copy of the value; empty for a deletion. */
+    /** Returns a copy of the value's bytes, which is empty for a deleted key. */
     public byte[] valueBytes() {
         return wire.getVersion().getValue().toByteArray();
     }
 
-    /** As {@link Versioned#revision}; a deletion has one above that of the value which it ends. */
+    /** Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it removed. */
     public long revision() {
         return Versioned.of(wire.getVersion()).revision();
     }
@@ -79,7 +79,7 @@ public final class KeyEntry {
         return Objects.hash(wire.getKey(), revision());
     }
 
-    /** Without the value, which may be long. */
+    /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {
         return wire.getKey().toStringUtf8() + (isDeleted() ? " deleted" : "") + " at revision " + revision();

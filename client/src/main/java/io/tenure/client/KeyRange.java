@@ -7,8 +7,11 @@ import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 
 /**
- * Keys to scan or to watch. Their order is that of unsigned bytes, which for text is that of code points. Immutable. A bound that is
- * longer than any key, or an end before the start, is refused by {@link InvalidRequestException}.
+ * A range of keys to scan, watch or delete. Keys are ordered as unsigned bytes, which for text is the order of code points. It is
+ * immutable.
+ *
+ * <p>The factory methods throw {@link InvalidRequestException} if a bound is longer than the maximum key size allows, or if the end is
+ * before the start.
  */
 public final class KeyRange {
     final KeySpan wire;
@@ -17,47 +20,47 @@ public final class KeyRange {
         this.wire = wire;
     }
 
-    /** Every key. */
+    /** Returns the range of all keys. */
     public static KeyRange all() {
         return of(ByteString.EMPTY, null);
     }
 
-    /** This key alone. */
+    /** Returns the range that contains only this key. */
     public static KeyRange key(String key) {
         return ofKey(Utf8.encode("key", key));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #key(String)}, for binary data. */
     public static KeyRange key(byte[] key) {
         return ofKey(Utf8.copy("key", key));
     }
 
-    /** The keys that begin so. */
+    /** Returns the range of the keys that start with this prefix. */
     public static KeyRange prefix(String prefix) {
         return ofPrefix(Utf8.encode("prefix", prefix));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #prefix(String)}, for binary data. */
     public static KeyRange prefix(byte[] prefix) {
         return ofPrefix(Utf8.copy("prefix", prefix));
     }
 
-    /** {@code start} and all keys behind it. */
+    /** Returns the range from {@code start}, inclusive, to the last key. */
     public static KeyRange from(String start) {
         return of(Utf8.encode("start", start), null);
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #from(String)}, for binary data. */
     public static KeyRange from(byte[] start) {
         return of(Utf8.copy("start", start), null);
     }
 
-    /** From {@code start} up to, but without, {@code end}. */
+    /** Returns the range from {@code start}, inclusive, to {@code end}, exclusive. */
     public static KeyRange between(String start, String end) {
         return of(Utf8.encode("start", start), Utf8.encode("end", end));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #between(String, String)}, for binary data. */
     public static KeyRange between(byte[] start, byte[] end) {
         return of(Utf8.copy("start", start), Utf8.copy("end", end));
     }

@@ -1,10 +1,13 @@
 package io.tenure.client;
 
-/** Certainly not done, and will not be: no attempt reached a log, or it was a read. It may simply be tried again. */
+/**
+ * The operation has not taken effect and never will, because it was a read or because no attempt reached a log. It is safe to repeat the
+ * call.
+ */
 public final class NotDoneException extends TenureException {
     private static final long serialVersionUID = 1L;
 
-    /** For code built on the client, such as a recipe, that gives up without an effect. It names no node and no term. */
+    /** Creates an exception without a node or term, for code such as a recipe that builds on the client and gives up without any effect. */
     public NotDoneException(String message) {
         this(message, -1, -1, null);
     }

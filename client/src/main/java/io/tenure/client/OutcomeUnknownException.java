@@ -3,8 +3,8 @@ package io.tenure.client;
 import java.util.Optional;
 
 /**
- * The write may have taken effect, or may still, or never. {@link TenureClient#ask} finds out and makes sure that it is
- * done, once.
+ * The write may have taken effect, may still take effect, or may never. Pass {@link #requestId} to {@link TenureClient#ask} to retry it
+ * safely. Do not repeat the original call, because that could apply the write twice.
  */
 public final class OutcomeUnknownException extends TenureException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class OutcomeUnknownException extends TenureException {
         this.requestId = requestId;
     }
 
-    /** What to ask again with; empty only if leadership was to move, which is no write. */
+    /** Returns the request ID to pass to {@link TenureClient#ask}. It is empty only for a leadership transfer, which is not a write. */
     public Optional<RequestId> requestId() {
         return Optional.ofNullable(requestId);
     }

@@ -4,7 +4,7 @@ import io.tenure.protocol.proto.ClientReply;
 import java.util.List;
 import java.util.Optional;
 
-/** Keys of a {@link Scan}, all of one state. The next page may be of a later one. Immutable. */
+/** One page of a {@link Scan}. All its keys are from one state of the store; the next page may see a later state. It is immutable. */
 public final class Page {
     private final Scan scan;
     private final List<KeyEntry> entries;
@@ -18,27 +18,27 @@ public final class Page {
         index = reply.getIndex();
     }
 
-    /** In the order of the scan. */
+    /** Returns the keys of this page, in the order of the scan. */
     public List<KeyEntry> entries() {
         return entries;
     }
 
-    /** Keys of this page and of all that would follow it. */
+    /** Returns the number of keys in this page and all following pages. */
     public long count() {
         return count;
     }
 
-    /** The page is the state at this index of the log. */
+    /** Returns the log index of the state that this page shows. */
     public long index() {
         return index;
     }
 
-    /** A watch from here tells what has happened since. */
+    /** Returns the position from which a watch delivers every change after the state of this page. */
     public WatchPosition position() {
         return new WatchPosition(index);
     }
 
-    /** What asks for the next page; empty after the last one. */
+    /** Returns the scan for the next page, or empty if this is the last page. */
     public Optional<Scan> next() {
         return entries.isEmpty() || count == entries.size()
                 ? Optional.empty()

@@ -4,16 +4,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How one key is read.
+ * The consistency that a read requires.
  *
- * @param maxStaleness how old the data may be in mode {@link ReadMode#BOUNDED}. Linearizable reads meet any bound; {@link
- *     ReadMode#SESSION} cannot, and refuses any value but the default
+ * @param mode which node serves the read, and how fresh the data is
+ * @param maxStaleness the maximum age of the data in mode {@link ReadMode#BOUNDED}, from 1 ms to 1 day. Linearizable reads meet any bound.
+ *     {@link ReadMode#SESSION} cannot enforce one, and accepts only the default.
  */
 public record ReadOptions(ReadMode mode, Duration maxStaleness) {
-    /** What is allowed if nobody says. */
+    /** The default {@link #maxStaleness}, which is 2 seconds. */
     public static final Duration STALENESS_DEFAULT = Duration.ofSeconds(2);
 
-    /** Checks it. */
+    /**
+     * Validates the options.
+     *
+     * @throws IllegalArgumentException if {@code maxStaleness} is out of range, or is not the default in mode {@link ReadMode#SESSION}
+     */
     public ReadOptions {
         Objects.requireNonNull(mode, "mode is null");
         Objects.requireNonNull(maxStaleness, "maxStaleness is null");
@@ -27,12 +32,12 @@ public record ReadOptions(ReadMode mode, Duration maxStaleness) {
         }
     }
 
-    /** In that mode. */
+    /** Returns options with the given mode and the default staleness bound. */
     public static ReadOptions of(ReadMode mode) {
         return new ReadOptions(mode, STALENESS_DEFAULT);
     }
 
-    /** By the nearest node whose data are not older than that. */
+    /** Returns options for a {@link ReadMode#BOUNDED} read, whose data is no older than the given bound. */
     public static ReadOptions notOlderThan(Duration maxStaleness) {
         return new ReadOptions(ReadMode.BOUNDED, maxStaleness);
     }

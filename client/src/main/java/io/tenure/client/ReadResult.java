@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What was read.
+ * The result of reading one key.
  *
- * @param value empty if the key is absent
- * @param node id of the node that answered
- * @param term of that node then
- * @param index nothing after it in the log is in the answer
- * @param age how old the data were at most; zero if the read is linearizable, empty if the node can't tell
- * @param revision see {@link Versioned#revision}
+ * @param value the value, or empty if the key is absent
+ * @param node the ID of the node that served the read
+ * @param term the Raft term of that node at the time
+ * @param index a log index; the result reflects no later entry
+ * @param age an upper bound on the age of the data: zero for a linearizable read, and empty if the node does not know it
+ * @param revision the key's revision, as described at {@link Versioned#revision}
  */
 public record ReadResult(
         Optional<String> value, int node, long term, long index, Optional<Duration> age, long revision) {
-    /** Of a cluster that tells no revisions. */
+    /** Creates the result of a cluster that reports no revisions. */
     public ReadResult(Optional<String> value, int node, long term, long index, Optional<Duration> age) {
         this(value, node, term, index, age, value.isPresent() ? Versioned.NO_REVISION : 0);
     }

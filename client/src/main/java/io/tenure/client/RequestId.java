@@ -5,19 +5,23 @@ import java.io.Serializable;
 import java.util.Objects;
 
 /**
- * Names one write for ever, with what it writes. Asked for again by {@link TenureClient#ask}, from this client or any
- * other, it takes effect once, however often it is sent.
+ * The identity and the content of one write. Pass it to {@link TenureClient#ask}, on any client, to retry the write; it is applied at most
+ * once. It is serializable, so another process can retry it too.
  *
- * @param session issued by a leader
- * @param birthIndex issued with the session
- * @param number of the write within the session
- * @param key of a plain SET; else that of the first step, for people
- * @param value of a plain SET; else null
- * @param transaction every other write; null for a plain SET
+ * @param session the session ID, which a leader issued
+ * @param birthIndex the log index that the leader issued with the session
+ * @param number the number of the write within the session, starting at 1
+ * @param key the key of a plain SET; for a transaction, the key of its first step, for display only
+ * @param value the value of a plain SET, or null for a transaction
+ * @param transaction the transaction, or null for a plain SET
  */
 public record RequestId(long session, long birthIndex, long number, String key, String value, Transaction transaction)
         implements Serializable {
-    /** Refuses what no write can have. */
+    /**
+     * Validates the request ID.
+     *
+     * @throws IllegalArgumentException if the session is 0 or the number is less than 1
+     */
     public RequestId {
         Objects.requireNonNull(key, "key is null");
         if (transaction == null) {
@@ -28,12 +32,12 @@ public record RequestId(long session, long birthIndex, long number, String key, 
         }
     }
 
-    /** Of a plain SET. */
+    /** Creates the request ID of a plain SET. */
     public RequestId(long session, long birthIndex, long number, String key, String value) {
         this(session, birthIndex, number, key, value, null);
     }
 
-    /** Of any other write. */
+    /** Creates the request ID of a transaction. Every write other than a plain SET is a transaction. */
     public RequestId(long session, long birthIndex, long number, Transaction transaction) {
         this(session, birthIndex, number, transaction.firstKey(), null, transaction);
     }
@@ -42,7 +46,7 @@ public record RequestId(long session, long birthIndex, long number, String key, 
         return new WriteId(session, birthIndex, number);
     }
 
-    /** Without the value, which may be long. */
+    /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {
         return Long.toHexString(session) + "/" + number + " (" + (transaction == null ? "SET " + key : transaction)

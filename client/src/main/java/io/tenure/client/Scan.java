@@ -8,7 +8,7 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.ScanRequest;
 import java.util.Objects;
 
-/** Asks for a {@link Page} of keys: {@code Scan.of(prefix("user/")).reversed().withLimit(10)}. Immutable; each method returns a copy. */
+/** A request for a {@link Page} of keys, such as {@code Scan.of(prefix("user/")).reversed().withLimit(10)}. It is immutable. */
 public final class Scan {
     private static final int LIMIT_DEFAULT = 250;
 
@@ -21,7 +21,7 @@ public final class Scan {
         this.readOptions = readOptions;
     }
 
-    /** The first 250 keys of the range with their values, in the client's read mode. */
+    /** Returns a scan of the first 250 keys of the range and their values, in the client's default read mode. */
     public static Scan of(KeyRange range) {
         return new Scan(
                 ScanRequest.newBuilder()
@@ -31,9 +31,10 @@ public final class Scan {
     }
 
     /**
-     * With so many keys a page; one ends early at 1 MiB. With 0 the keys are only counted.
+     * Returns a copy with the given maximum number of keys per page. A page also ends when it reaches 1 MiB. A limit of 0 only counts the
+     * keys.
      *
-     * @throws IllegalArgumentException unless it is 0 to 1,000
+     * @throws IllegalArgumentException if the limit is not from 0 to 1,000
      */
     public Scan withLimit(int keys) {
         if (keys < 0 || keys > Limits.KEYS_A_REQUEST_MAX) {
@@ -43,17 +44,17 @@ public final class Scan {
         return new Scan(wire.toBuilder().setLimit(keys), readOptions);
     }
 
-    /** From the last key to the first. */
+    /** Returns a copy that scans in descending order. */
     public Scan reversed() {
         return new Scan(wire.toBuilder().setReverse(true), readOptions);
     }
 
-    /** With all values left empty. */
+    /** Returns a copy that omits the values. {@link KeyEntry#value} then returns an empty string. */
     public Scan keysOnly() {
         return new Scan(wire.toBuilder().setKeysOnly(true), readOptions);
     }
 
-    /** Read in this way. */
+    /** Returns a copy that uses the given read options. */
     public Scan withReadOptions(ReadOptions newOptions) {
         return new Scan(wire.toBuilder(), Objects.requireNonNull(newOptions, "readOptions is null"));
     }

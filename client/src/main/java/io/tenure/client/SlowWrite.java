@@ -4,16 +4,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the time of a write went at its leader, from the reading of the request to the answer. The ways to and from the client are not in it.
+ * Where a write spent its time on the leader, from reading the request to sending the response. Network time between the client and the
+ * leader is not included.
  *
- * @param node which led
- * @param age how long before the asking it was answered
- * @param index of its line in the log
- * @param queue until the leader had appended it
- * @param commit from then until a majority had it on disk, and no older lease was in the way
- * @param apply from then until it was applied and answered
- * @param ownForce what the leader's own disk took, within {@code commit}; empty if the followers were done first
- * @param closedBy the node whose disk completed the majority
+ * @param node the ID of the leader that handled the write
+ * @param age how long before this report the write completed
+ * @param index the log index of the write
+ * @param queue the time until the leader had appended it to its log
+ * @param commit the time from then until a majority had synced it and any earlier leader's lease had expired
+ * @param apply the time from then until it was applied and the response was sent
+ * @param ownForce the part of {@code commit} that the leader's own fsync took, or empty if the followers finished first
+ * @param closedBy the ID of the node whose fsync completed the majority
  */
 public record SlowWrite(
         int node,
@@ -24,7 +25,7 @@ public record SlowWrite(
         Duration apply,
         Optional<Duration> ownForce,
         int closedBy) {
-    /** All of its time. */
+    /** Returns the sum of {@link #queue}, {@link #commit} and {@link #apply}. */
     public Duration total() {
         return queue.plus(commit).plus(apply);
     }

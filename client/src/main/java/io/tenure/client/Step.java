@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * One operation of a {@link Transaction}, on one key. It sees what the steps before it did, and has a {@link StepResult}. Immutable. Text with
- * half a surrogate pair is refused by {@link InvalidRequestException}.
+ * One operation of a {@link Transaction} on one key. It sees the effects of the earlier steps, and produces a {@link StepResult}. It is
+ * immutable. The factory methods throw {@link InvalidRequestException} for a string with an unpaired surrogate.
  */
 public final class Step {
     private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_525);
@@ -20,80 +20,83 @@ public final class Step {
         this.wire = wire.build();
     }
 
-    /** Reads the key; it is told as {@link StepResult#previous}. */
+    /** Returns a step that reads the key. The value is in {@link StepResult#previous}. */
     public static Step get(String key) {
         return new Step(of(StepKind.GET, Utf8.encode("key", key)).setReturnPrevious(true));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #get(String)}, for binary data. */
     public static Step get(byte[] key) {
         return new Step(of(StepKind.GET, Utf8.copy("key", key)).setReturnPrevious(true));
     }
 
-    /** Gives the key this value. */
+    /** Returns a step that writes the value and removes any TTL of the key. */
     public static Step set(String key, String value) {
         return new Step(of(StepKind.SET, Utf8.encode("key", key)).setValue(Utf8.encode("value", value)));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #set(String, String)}, for binary data. */
     public static Step set(byte[] key, byte[] value) {
         return new Step(of(StepKind.SET, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
     }
 
-    /** Deletes the key, if it is there. */
+    /** Returns a step that deletes the key if it exists. */
     public static Step delete(String key) {
         return new Step(of(StepKind.DELETE, Utf8.encode("key", key)));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #delete(String)}, for binary data. */
     public static Step delete(byte[] key) {
         return new Step(of(StepKind.DELETE, Utf8.copy("key", key)));
     }
 
-    /** Adds to a counter, as {@link TenureClient#add} does. If there is no sum, the whole transaction does not hold. */
+    /**
+     * Returns a step that adds to a counter, as {@link TenureClient#add} does. If the value is not an integer or the sum overflows, the
+     * whole transaction changes nothing and {@link WriteResult#held} is false.
+     */
     public static Step add(String key, long amount) {
         return new Step(of(StepKind.ADD, Utf8.encode("key", key)).setAmount(amount));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #add(String, long)}, for binary data. */
     public static Step add(byte[] key, long amount) {
         return new Step(of(StepKind.ADD, Utf8.copy("key", key)).setAmount(amount));
     }
 
-    /** Puts this behind the value; an absent key counts as empty. */
+    /** Returns a step that appends to the key's value. An absent key counts as an empty value. */
     public static Step append(String key, String value) {
         return new Step(of(StepKind.APPEND, Utf8.encode("key", key)).setValue(Utf8.encode("value", value)));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #append(String, String)}, for binary data. */
     public static Step append(byte[] key, byte[] value) {
         return new Step(of(StepKind.APPEND, Utf8.copy("key", key)).setValue(Utf8.copy("value", value)));
     }
 
-    /** Has the key expire after that time from now, if it is there. Its revision stays, and no watch is told. */
+    /** Returns a step that sets the TTL of the key, if it exists. The key keeps its revision, and watches see no change. */
     public static Step expire(String key, Duration timeToLive) {
         return new Step(of(StepKind.EXPIRE, Utf8.encode("key", key))).expiringIn(timeToLive);
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #expire(String, Duration)}, for binary data. */
     public static Step expire(byte[] key, Duration timeToLive) {
         return new Step(of(StepKind.EXPIRE, Utf8.copy("key", key))).expiringIn(timeToLive);
     }
 
-    /** Has the key never expire. */
+    /** Returns a step that removes the TTL of the key. */
     public static Step persist(String key) {
         return new Step(of(StepKind.EXPIRE, Utf8.encode("key", key)));
     }
 
-    /** The same, of any bytes. */
+    /** Like {@link #persist(String)}, for binary data. */
     public static Step persist(byte[] key) {
         return new Step(of(StepKind.EXPIRE, Utf8.copy("key", key)));
     }
 
     /**
-     * The same {@code set}, whose key is deleted after that time, and never sooner. Any other {@code set} ends a time to live.
+     * Returns a copy of this {@code set} step that gives the key a TTL. The key may expire late, but never early.
      *
-     * @throws InvalidRequestException unless it is above 0 and at most 100 years
+     * @throws InvalidRequestException if the TTL is zero, negative or more than 100 years
      */
     public Step expiringIn(Duration timeToLive) {
         if (Objects.requireNonNull(timeToLive, "timeToLive is null").compareTo(Duration.ZERO) <= 0
@@ -104,17 +107,17 @@ public final class Step {
                 wire.toBuilder().setMillisFromNow(timeToLive.minusNanos(1).toMillis() + 1));
     }
 
-    /** The same {@code set}, whose key expires when it would have without it. */
+    /** Returns a copy of this {@code set} step that keeps the key's current TTL. */
     public Step keepingTimeToLive() {
         return new Step(wire.toBuilder().setMillisLater(0));
     }
 
-    /** The same step, but skipped unless this holds, too; the others are taken all the same. */
+    /** Returns a copy of this step that is skipped unless the condition succeeds. The other steps of the transaction still run. */
     public Step onlyIf(Condition condition) {
         return new Step(wire.toBuilder().addConditions(condition.wire));
     }
 
-    /** The same step, whose result tells what the key was before. */
+    /** Returns a copy of this step that reports the key's earlier state in {@link StepResult#previous}. */
     public Step returningPrevious() {
         return new Step(wire.toBuilder().setReturnPrevious(true));
     }
@@ -133,7 +136,7 @@ public final class Step {
         return Messages.hash(wire);
     }
 
-    /** Without the value, which may be long. */
+    /** Returns a description that omits the value, which may be long. */
     @Override
     public String toString() {
         return wire.getKind() + " " + wire.getKey().toStringUtf8();

@@ -5,7 +5,7 @@ import io.tenure.protocol.proto.StepReply;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What came of a {@link Step}. Immutable. */
+/** The result of one {@link Step} of a transaction. It is immutable. */
 public final class StepResult {
     private final StepReply wire;
 
@@ -16,34 +16,37 @@ public final class StepResult {
         this.wire = wire;
     }
 
-    /** Whether a condition of its own did not hold. */
+    /** Returns whether the step was skipped because its {@link Step#onlyIf} condition failed. */
     public boolean skipped() {
         return wire.getSkipped();
     }
 
-    /** Whether it changed its key; of a deletion, whether there was something. */
+    /** Returns whether the step changed its key. For a delete, this is whether the key existed. */
     public boolean changed() {
         return wire.getChanged();
     }
 
-    /** Of the key afterwards; 0 if it is absent. */
+    /** Returns the key's revision after the step, or 0 if the key is absent. */
     public long revision() {
         return wire.getRevision();
     }
 
-    /** Of {@code add} the sum; of {@code append} and {@code get} the length of the value in bytes; else 0. */
+    /** Returns the sum for {@code add}, the length of the value in bytes for {@code append} and {@code get}, and otherwise 0. */
     public long number() {
         return wire.getNumber();
     }
 
-    /** What was left to the key afterwards; empty if it is absent or does not expire, or if the first answer to a write got lost. */
+    /**
+     * Returns the key's remaining TTL after the step. It is empty if the key is absent or has no TTL, or if the first response to the write
+     * was lost.
+     */
     public Optional<Duration> timeToLive() {
         return wire.getDeadlineMillis() <= 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(0, wire.getDeadlineMillis() - timeMillis)));
     }
 
-    /** The key before the step; empty unless that is a {@code get}, or {@link Step#returningPrevious}. */
+    /** Returns the key's state before the step. It is empty unless the step is a {@code get} or uses {@link Step#returningPrevious}. */
     public Optional<Versioned> previous() {
         return wire.hasPrevious() ? Optional.of(Versioned.of(wire.getPrevious())) : Optional.empty();
     }

@@ -17,16 +17,24 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A client of a Tenure cluster. Connects when it is first used, finds the leader, and sends again until it is answered
- * or its time-out has passed; every write takes effect at most once, however often it was sent.
+ * A client of a Tenure cluster. It connects on first use, finds the leader, and retries each request until it gets a response or
+ * {@link ClientOptions#timeout()} expires. A write is applied at most once, however often it is retried.
  *
- * <p>A call that does not succeed says what is known: {@link NotDoneException}, {@link OutcomeUnknownException} or
- * {@link InvalidRequestException}; the asynchronous methods complete their future with it. Calls under way at the same
- * time have no order among themselves. Nothing takes longer than {@link ClientOptions#timeout()}.
+ * <p>A call that fails throws one of three exceptions, and an asynchronous call completes its future with the same exception:
  *
- * <p>Any number of threads may share a client; one suffices for a process. Futures complete on the client's only thread:
- * a callback that blocks delays the client's other calls until it returns. The blocking methods refuse to be called there, and so do
- * {@code join} and {@code get} of the client's incomplete futures. Cancelling a future does not cancel its call.
+ * <ul>
+ *   <li>{@link InvalidRequestException}: the request breaks a rule or a limit, and had no effect.
+ *   <li>{@link NotDoneException}: the request had no effect, and you can repeat it.
+ *   <li>{@link OutcomeUnknownException}: the write may have taken effect. Retry it with {@link #ask}; do not repeat the call.
+ * </ul>
+ *
+ * <p>A key can have up to 4 KiB. A value can have up to the cluster's {@code limits.valueBytesMax}, which is 1 MiB by default. Strings are
+ * stored as UTF-8.
+ *
+ * <p>A client is thread-safe, and one is enough for a process. Concurrent calls have no order among themselves. Futures complete on the
+ * client's only thread, so a callback that blocks delays the client's other calls. On that thread, the blocking methods throw
+ * {@link IllegalStateException}, and so do {@code join} and {@code get} on the client's incomplete futures. Cancelling a future does not
+ * cancel its call.
  */
 public final class TenureClient implements AutoCloseable {
     /**
@@ -51,17 +59,16 @@ public final class TenureClient implements AutoCloseable {
         loop = new ClientLoop(options, thread, parent);
     }
 
-    /** Makes a client, without waiting for a connection. */
+    /** Creates a client. This method does not wait for a connection. */
     public static TenureClient connect(ClientOptions options) {
         Objects.requireNonNull(options, "options is null");
         return new TenureClient(options, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
     }
 
     /**
-     * Makes a client with a session and connections of its own that shares this one's thread: many of them in one
-     * process cost fewer wake-ups. Each is closed by itself, in any order. A callback that is slow holds up all of them, and the blocking
-     * methods of each refuse to be called there. If {@link ClientOptions#nativeTransport} asks for another transport, the new client gets
-     * a thread of its own.
+     * Creates a client that has its own session and connections but shares this client's thread, which saves thread wake-ups. Close each
+     * client separately, in any order. A slow callback delays all clients of the thread, and none of them allows blocking calls there. If
+     * {@link ClientOptions#nativeTransport} selects a different transport, the new client gets its own thread.
      *
      * @throws IllegalStateException if all clients of the thread are closed
      */
@@ -91,127 +98,152 @@ public final class TenureClient implements AutoCloseable {
         }
     }
 
-    /** The options that this client was made with. */
+    /** Returns the options that this client was created with. */
     public ClientOptions options() {
         return options;
     }
 
-    /** Whether the calling thread is the one that runs this client's callbacks, where blocking methods are refused. */
+    /** Returns whether the calling thread is the one that runs this client's callbacks, where blocking methods are not allowed. */
     public boolean isCallbackThread() {
         return loop.isCallbackThread();
     }
 
-    /** Makes a client with the usual options for {@code "host:port,host:port"}. */
+    /**
+     * Creates a client with the default options. This method does not wait for a connection.
+     *
+     * @param addresses the client addresses of one or more nodes, as {@code "host:port,host:port"}
+     * @throws IllegalArgumentException if an address is malformed
+     */
     public static TenureClient connect(String addresses) {
         return connect(ClientOptions.of(addresses));
     }
 
-    /** Writes, and waits until a majority has the write on disk. */
+    /** Writes a value, and waits until a majority of the nodes has synced it to disk. Any TTL of the key is removed. */
     public WriteResult set(String key, String value) {
         return await(plainSet(key, value, null));
     }
 
-    /** Writes if the condition holds; see {@link WriteResult#held}. */
+    /** Writes a value if the condition succeeds. Check {@link WriteResult#held} to see whether it did. */
     public WriteResult set(String key, String value, Condition condition) {
         return await(transact(Transaction.conditional(condition, Step.set(key, value))));
     }
 
-    /** Writes a key that is deleted after that time, and never sooner; see {@link Step#expiringIn}. */
+    /**
+     * Writes a value with a TTL. The key may expire late, but never early.
+     *
+     * @param timeToLive more than zero, and at most 100 years
+     */
     public WriteResult setExpiring(String key, String value, Duration timeToLive) {
         return execute(Transaction.of(Step.set(key, value).expiringIn(timeToLive)));
     }
 
-    /** Has a key expire after that time from now. Does not hold if it is absent. */
+    /**
+     * Sets the TTL of an existing key, counted from now. If the key is absent, {@link WriteResult#held} is false.
+     *
+     * @param timeToLive more than zero, and at most 100 years
+     */
     public WriteResult expire(String key, Duration timeToLive) {
         return execute(expiring(key, timeToLive));
     }
 
-    /** What is left to a key at least; empty if it is absent or does not expire. */
+    /** Returns the remaining TTL of a key, or empty if the key is absent or has no TTL. */
     public Optional<Duration> timeToLive(String key) {
         return execute(Transaction.of(Step.get(key))).steps().get(0).timeToLive();
     }
 
-    /** Writes any bytes. */
+    /** Like {@link #set(String, String)}, for binary data. */
     public WriteResult setBytes(byte[] key, byte[] value) {
         return await(setOfBytes(key, value));
     }
 
-    /** Writes up to 1,000 keys, all at once. */
+    /** Writes up to 1,000 keys atomically. The size limit of a {@link Transaction} applies. */
     public WriteResult setAll(Map<String, String> values) {
         return await(transact(settingAll(values)));
     }
 
-    /** Deletes a key; {@link WriteResult#changed} tells whether it was there. */
+    /** Deletes a key. {@link WriteResult#changed} reports whether the key existed. */
     public WriteResult delete(String key) {
         return await(transact(Transaction.of(Step.delete(key))));
     }
 
-    /** Deletes a key if the condition holds; see {@link WriteResult#held}. */
+    /** Deletes a key if the condition succeeds. Check {@link WriteResult#held} to see whether it did. */
     public WriteResult delete(String key, Condition condition) {
         return await(transact(Transaction.conditional(condition, Step.delete(key))));
     }
 
-    /** Deletes a key of any bytes. */
+    /** Like {@link #delete(String)}, for a binary key. */
     public WriteResult deleteBytes(byte[] key) {
         return await(transact(Transaction.of(Step.delete(key))));
     }
 
     /**
-     * Adds to a counter: a signed number of 64 bits in decimal digits, 0 if the key is absent. {@link WriteResult#sum} tells what it came to. Does
-     * not hold if the value is anything else, or the sum is out of range.
+     * Adds to a counter, which is a signed 64-bit integer stored as decimal text. An absent key counts as 0. {@link WriteResult#sum}
+     * returns the new value. If the value is not such an integer or the sum overflows, nothing changes and {@link WriteResult#held} is
+     * false.
      */
     public WriteResult add(String key, long amount) {
         return await(transact(Transaction.of(Step.add(key, amount))));
     }
 
-    /** Takes all steps at once if all conditions hold; see {@link WriteResult#held}. */
+    /** Runs all steps of a transaction atomically if all its conditions succeed. Check {@link WriteResult#held} to see whether they did. */
     public WriteResult execute(Transaction transaction) {
         return await(transact(transaction));
     }
 
-    /** Reads; empty if the key is absent. */
+    /**
+     * Returns the value of a key, or empty if the key is absent. It uses {@link ClientOptions#readMode}. For a value that is not UTF-8, use
+     * {@link #getBytes}.
+     */
     public Optional<String> get(String key) {
         return get(key, options.readMode());
     }
 
-    /** Reads in the given mode; empty if the key is absent. */
+    /** Returns the value of a key, or empty if the key is absent. It uses the given read mode. */
     public Optional<String> get(String key, ReadMode mode) {
         Call.Read call = startRead(key, ReadOptions.of(mode));
         return await(call.value, call::leave);
     }
 
-    /** Reads, and tells how old the data were. */
+    /** Reads a key, and returns its value together with its revision and the age of the data. */
     public ReadResult read(String key, ReadOptions readOptions) {
         Call.Read call = startRead(key, readOptions);
         return await(call.future, call::leave);
     }
 
-    /** Reads any bytes; empty if the key is absent. */
+    /** Like {@link #get(String)}, for binary data. */
     public Optional<byte[]> getBytes(byte[] key) {
         return await(readOfBytes(key));
     }
 
-    /** Reads up to 1,000 keys from one state; the answers are in their order. */
+    /**
+     * Reads up to 1,000 keys from one state of the store. The results are in the order of the keys, and their values can total up to 8 MiB.
+     */
     public List<Versioned> getAll(List<String> keys) {
         return await(readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));
     }
 
-    /** The same in the given mode; for several keys, {@link ReadMode#BOUNDED} asks the leader as {@link ReadMode#FOLLOWER} does. */
+    /**
+     * Like {@link #getAll}, in the given read mode. For several keys, {@link ReadMode#BOUNDED} contacts the leader as
+     * {@link ReadMode#FOLLOWER} does.
+     */
     public List<Versioned> readAll(List<String> keys, ReadOptions readOptions) {
         return await(readOfAll(keys, Utf8::encode, readOptions));
     }
 
-    /** The same for keys of any bytes. */
+    /** Like {@link #readAll}, for binary keys. */
     public List<Versioned> readAllBytes(List<byte[]> keys, ReadOptions readOptions) {
         return await(readOfAll(keys, Utf8::copy, readOptions));
     }
 
-    /** Reads one page of keys in order. */
+    /** Reads one page of keys in order. {@link Page#next} returns the scan for the following page. */
     public Page scan(Scan scan) {
         return await(readOfPage(scan));
     }
 
-    /** All keys of a scan. Pages are read as the stream is consumed, each with a time-out of its own, and need not be of one state. */
+    /**
+     * Returns all keys of a scan. Pages are read as the stream is consumed, each with its own timeout. A later page may see a later state
+     * of the store.
+     */
     public Stream<KeyEntry> scanAll(Scan scan) {
         return Stream.iterate(
                         scan(scan),
@@ -220,20 +252,21 @@ public final class TenureClient implements AutoCloseable {
                 .flatMap(page -> page.entries().stream());
     }
 
-    /** How many keys the range has; as quick for a million as for one. */
+    /** Returns the number of keys in a range. The node counts them without visiting each key. */
     public long count(KeyRange range) {
         return scan(Scan.of(range).withLimit(0)).count();
     }
 
     /**
-     * Deletes the keys that the range has now, and returns how many; what is written meanwhile stays. Goes in steps of up to 250 keys, each
-     * with a time-out of its own. After any exception some may be gone: call it again.
+     * Deletes the keys that are in the range now, and returns their number. This is not atomic: it deletes batches of up to 250 keys, each
+     * with its own timeout, and keys that are written meanwhile remain. After an exception, some keys may already be deleted; call it
+     * again.
      */
     public long deleteAll(KeyRange range) {
         return RangeDeletion.run(this, range);
     }
 
-    /** Follows the changes that are made once this has returned. */
+    /** Returns a watch that delivers the changes made after this method returns. */
     public Watch watch(KeyRange range) {
         return watch(
                 range,
@@ -241,48 +274,58 @@ public final class TenureClient implements AutoCloseable {
                         .position());
     }
 
-    /** Follows the changes after that position. Does not wait. */
+    /** Returns a watch that delivers the changes after the given position. This method does not contact the cluster. */
     public Watch watch(KeyRange range, WatchPosition after) {
         return new Watch(this, options, range, after, false);
     }
 
     /**
-     * Tells all keys of the range, then their changes. It keeps keys and revisions in memory, and so never {@link Changes#startsOver}: after
-     * a long absence it tells the differences, deletions included. Does not wait.
+     * Returns a watch that delivers all keys of the range, and then their changes. This method does not contact the cluster.
+     *
+     * <p>The watch keeps keys and revisions in memory. If it falls behind the log, it delivers only the differences, including deletes, so
+     * {@link Changes#startsOver} is never true.
      */
     public Watch listAndWatch(KeyRange range) {
         return new Watch(this, options, range, WatchPosition.START, true);
     }
 
     /**
-     * Where the session of {@link ReadMode#SESSION} stands: up to here what this client was told reflects the log. Handed to another
-     * client's {@link #continueSession}, in another process say, it makes that one see no less.
+     * Returns the highest log index that this client has observed, which its {@link ReadMode#SESSION} reads never fall behind. Pass it to
+     * {@link #continueSession} of another client, even in another process, to carry read-your-writes over to that client.
      */
     public long sessionIndex() {
         return loop.sessionIndex();
     }
 
-    /** Has the session of this client see no less than one that stood at {@code sessionIndex}. */
+    /**
+     * Makes this client's {@link ReadMode#SESSION} reads see at least what the client that returned this {@link #sessionIndex} has seen.
+     */
     public void continueSession(long sessionIndex) {
         loop.continueSession(sessionIndex);
     }
 
-    /** Does the write of unknown outcome, of any kind, unless it is over already, and tells what came of it. May be unknown again. */
+    /**
+     * Retries a write whose outcome was unknown, and returns its result. The write is applied now unless it has already been applied. Any
+     * client can retry any request ID.
+     *
+     * @param requestId from {@link OutcomeUnknownException#requestId}
+     * @throws OutcomeUnknownException if the outcome is still unknown
+     */
     public WriteResult ask(RequestId requestId) {
         return await(again(requestId));
     }
 
-    /** Asks every node how it sees itself. Unreachable nodes are listed as such. */
+    /** Returns the status that each node reports. The result also lists the nodes that are unreachable. */
     public ClusterStatus status() {
         return await(statusAsync(), (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
     }
 
     /**
-     * Asks every node where the time of its slowest writes went. Each keeps the slowest of each of the last 600 seconds in which it had
-     * any, and tells 20 at most; one that is unreachable, or of a release that keeps none, is left out.
+     * Returns where the slowest recent writes spent their time. Each node records the slowest write of each of the last 600 seconds in
+     * which it had writes, and reports up to 20. Nodes that are unreachable, or too old to record them, are omitted.
      *
-     * @return the slowest first
-     * @throws NotDoneException if no node answers
+     * @return the writes, slowest first
+     * @throws NotDoneException if no node responds
      */
     public List<SlowWrite> slowWrites() {
         return await(
@@ -291,22 +334,23 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Has this node lead, and waits until it does. Other calls wait meanwhile, and none of them fails because of it.
+     * Transfers leadership to the given node, and waits until that node is the leader. Other calls wait during the transfer, and do not
+     * fail because of it.
      *
-     * @throws NotDoneException if leadership stays where it is; the message says why
-     * @throws OutcomeUnknownException if no answer came in time
+     * @throws NotDoneException if leadership was not transferred; the message gives the reason
+     * @throws OutcomeUnknownException if no response arrived in time
      * @throws InvalidRequestException if there is no such node
      */
     public TransferResult transfer(int node) {
         return await(new Call.Transfer(requireNode(node), loop.deadlineNanos()));
     }
 
-    /** Has the follower lead that can best take over. */
+    /** Like {@link #transfer(int)}, but the leader chooses the follower that is best able to take over. */
     public TransferResult transfer() {
         return await(new Call.Transfer(-1, loop.deadlineNanos()));
     }
 
-    /** Like {@link #transfer(int)}, without waiting. */
+    /** The asynchronous form of {@link #transfer(int)}. */
     public CompletableFuture<TransferResult> transferAsync(int node) {
         try {
             return startTransfer(requireNode(node)).future;
@@ -315,7 +359,7 @@ public final class TenureClient implements AutoCloseable {
         }
     }
 
-    /** Like {@link #transfer()}, without waiting. */
+    /** The asynchronous form of {@link #transfer()}. */
     public CompletableFuture<TransferResult> transferAsync() {
         return startTransfer(-1).future;
     }
@@ -333,87 +377,87 @@ public final class TenureClient implements AutoCloseable {
         return call;
     }
 
-    /** Like {@link #set(String, String)}, without waiting. */
+    /** The asynchronous form of {@link #set(String, String)}. */
     public CompletableFuture<WriteResult> setAsync(String key, String value) {
         return submit(() -> plainSet(key, value, null));
     }
 
-    /** Like {@link #set(String, String, Condition)}, without waiting. */
+    /** The asynchronous form of {@link #set(String, String, Condition)}. */
     public CompletableFuture<WriteResult> setAsync(String key, String value, Condition condition) {
         return submit(() -> transact(Transaction.conditional(condition, Step.set(key, value))));
     }
 
-    /** Like {@link #setBytes(byte[], byte[])}, without waiting. */
+    /** The asynchronous form of {@link #setBytes(byte[], byte[])}. */
     public CompletableFuture<WriteResult> setBytesAsync(byte[] key, byte[] value) {
         return submit(() -> setOfBytes(key, value));
     }
 
-    /** Like {@link #setAll(Map)}, without waiting. */
+    /** The asynchronous form of {@link #setAll(Map)}. */
     public CompletableFuture<WriteResult> setAllAsync(Map<String, String> values) {
         return submit(() -> transact(settingAll(values)));
     }
 
-    /** Like {@link #delete(String)}, without waiting. */
+    /** The asynchronous form of {@link #delete(String)}. */
     public CompletableFuture<WriteResult> deleteAsync(String key) {
         return submit(() -> transact(Transaction.of(Step.delete(key))));
     }
 
-    /** Like {@link #delete(String, Condition)}, without waiting. */
+    /** The asynchronous form of {@link #delete(String, Condition)}. */
     public CompletableFuture<WriteResult> deleteAsync(String key, Condition condition) {
         return submit(() -> transact(Transaction.conditional(condition, Step.delete(key))));
     }
 
-    /** Like {@link #deleteBytes(byte[])}, without waiting. */
+    /** The asynchronous form of {@link #deleteBytes(byte[])}. */
     public CompletableFuture<WriteResult> deleteBytesAsync(byte[] key) {
         return submit(() -> transact(Transaction.of(Step.delete(key))));
     }
 
-    /** Like {@link #add(String, long)}, without waiting. */
+    /** The asynchronous form of {@link #add(String, long)}. */
     public CompletableFuture<WriteResult> addAsync(String key, long amount) {
         return submit(() -> transact(Transaction.of(Step.add(key, amount))));
     }
 
-    /** Like {@link #execute(Transaction)}, without waiting. */
+    /** The asynchronous form of {@link #execute(Transaction)}. */
     public CompletableFuture<WriteResult> executeAsync(Transaction transaction) {
         return submit(() -> transact(transaction));
     }
 
-    /** Like {@link #getBytes(byte[])}, without waiting. */
+    /** The asynchronous form of {@link #getBytes(byte[])}. */
     public CompletableFuture<Optional<byte[]>> getBytesAsync(byte[] key) {
         return submit(() -> readOfBytes(key));
     }
 
-    /** Like {@link #getAll(List)}, without waiting. */
+    /** The asynchronous form of {@link #getAll(List)}. */
     public CompletableFuture<List<Versioned>> getAllAsync(List<String> keys) {
         return submit(() -> readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));
     }
 
-    /** Like {@link #readAll(List, ReadOptions)}, without waiting. */
+    /** The asynchronous form of {@link #readAll(List, ReadOptions)}. */
     public CompletableFuture<List<Versioned>> readAllAsync(List<String> keys, ReadOptions readOptions) {
         return submit(() -> readOfAll(keys, Utf8::encode, readOptions));
     }
 
-    /** Like {@link #readAllBytes(List, ReadOptions)}, without waiting. */
+    /** The asynchronous form of {@link #readAllBytes(List, ReadOptions)}. */
     public CompletableFuture<List<Versioned>> readAllBytesAsync(List<byte[]> keys, ReadOptions readOptions) {
         return submit(() -> readOfAll(keys, Utf8::copy, readOptions));
     }
 
-    /** Like {@link #setExpiring}, without waiting. */
+    /** The asynchronous form of {@link #setExpiring}. */
     public CompletableFuture<WriteResult> setExpiringAsync(String key, String value, Duration timeToLive) {
         return submit(() -> transact(Transaction.of(Step.set(key, value).expiringIn(timeToLive))));
     }
 
-    /** Like {@link #expire}, without waiting. */
+    /** The asynchronous form of {@link #expire}. */
     public CompletableFuture<WriteResult> expireAsync(String key, Duration timeToLive) {
         return submit(() -> transact(expiring(key, timeToLive)));
     }
 
-    /** Like {@link #scan}, without waiting. */
+    /** The asynchronous form of {@link #scan}. */
     public CompletableFuture<Page> scanAsync(Scan scan) {
         return submit(() -> readOfPage(scan));
     }
 
-    /** Like {@link #ask}, without waiting. */
+    /** The asynchronous form of {@link #ask}. */
     public CompletableFuture<WriteResult> askAsync(RequestId requestId) {
         return submit(() -> again(requestId));
     }
@@ -494,12 +538,12 @@ public final class TenureClient implements AutoCloseable {
         }
     }
 
-    /** Like {@link #get(String)}, without waiting. */
+    /** The asynchronous form of {@link #get(String)}. */
     public CompletableFuture<Optional<String>> getAsync(String key) {
         return getAsync(key, options.readMode());
     }
 
-    /** Like {@link #get(String, ReadMode)}, without waiting. */
+    /** The asynchronous form of {@link #get(String, ReadMode)}. */
     public CompletableFuture<Optional<String>> getAsync(String key, ReadMode mode) {
         try {
             return startRead(key, ReadOptions.of(mode)).value;
@@ -508,7 +552,7 @@ public final class TenureClient implements AutoCloseable {
         }
     }
 
-    /** Like {@link #read}, without waiting. */
+    /** The asynchronous form of {@link #read}. */
     public CompletableFuture<ReadResult> readAsync(String key, ReadOptions readOptions) {
         try {
             return startRead(key, readOptions).future;
@@ -524,12 +568,15 @@ public final class TenureClient implements AutoCloseable {
         return call;
     }
 
-    /** Like {@link #status}, without waiting. */
+    /** The asynchronous form of {@link #status}. */
     public CompletableFuture<ClusterStatus> statusAsync() {
         return StatusRound.status(loop, options.addresses());
     }
 
-    /** Ends every call under way, each with what is known of it, closes all connections, and stops the thread unless it is shared. */
+    /**
+     * Closes all connections, and stops the client's thread unless another client shares it. Each call in flight fails with
+     * {@link NotDoneException}, or with {@link OutcomeUnknownException} if it may have taken effect.
+     */
     @Override
     public void close() {
         TenureClient started;
@@ -543,7 +590,7 @@ public final class TenureClient implements AutoCloseable {
         loop.close();
     }
 
-    /** Whether all calls are refused from now on. */
+    /** Returns whether this client is closed, so that every new call fails. */
     public boolean isClosed() {
         return loop.isClosed();
     }

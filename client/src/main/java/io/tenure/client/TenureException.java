@@ -1,6 +1,6 @@
 package io.tenure.client;
 
-/** An operation without success. Its kind says what is known of its effect; its message says why. */
+/** A failed operation. The subclass says whether the operation may have taken effect, and the message says why it failed. */
 public abstract sealed class TenureException extends RuntimeException
         permits NotDoneException, OutcomeUnknownException, InvalidRequestException {
     private static final long serialVersionUID = 1L;
@@ -14,12 +14,12 @@ public abstract sealed class TenureException extends RuntimeException
         this.term = term;
     }
 
-    /** Id of the node that answered last, -1 if none did. */
+    /** Returns the ID of the node that responded last, or -1 if none responded. */
     public int node() {
         return node;
     }
 
-    /** Term of that answer, -1 if there was none. */
+    /** Returns the Raft term of the last response, or -1 if there was none. */
     public long term() {
         return term;
     }

@@ -9,8 +9,11 @@ import java.io.Serializable;
 import java.util.List;
 
 /**
- * Steps that are taken all at once, or not at all: {@code Transaction.when(hasRevision("a", 7)).then(delete("a"), set("b", "1"))}. Up to 1,000
- * steps and as many conditions, which together write no more bytes than one SET may. Immutable; each method returns a longer one.
+ * A list of steps that run atomically if all conditions succeed, such as {@code Transaction.when(hasRevision("a", 7)).then(delete("a"),
+ * set("b", "1"))}. Run it with {@link TenureClient#execute}. It is immutable.
+ *
+ * <p>A transaction can have up to 1,000 steps and 1,000 conditions. The keys and values that it writes can total the maximum size of one
+ * key and one value.
  */
 public final class Transaction implements Serializable {
     private static final long serialVersionUID = 1L;
@@ -29,34 +32,34 @@ public final class Transaction implements Serializable {
                 .build());
     }
 
-    /** These steps, whatever the keys are. */
+    /** Returns a transaction with these steps and no conditions. */
     public static Transaction of(Step... steps) {
         return when(List.of()).then(steps);
     }
 
-    /** These steps, whatever the keys are. */
+    /** Returns a transaction with these steps and no conditions. */
     public static Transaction of(List<Step> steps) {
         return when(List.of()).then(steps);
     }
 
-    /** Only if all of these hold; without steps so far. */
+    /** Returns a transaction with these conditions. Add its steps with {@link #then(Step...)}. */
     public static Transaction when(Condition... conditions) {
         return when(List.of(conditions));
     }
 
-    /** Only if all of these hold; without steps so far. */
+    /** Returns a transaction with these conditions. Add its steps with {@link #then(List)}. */
     public static Transaction when(List<Condition> conditions) {
         TransactionRequest.Builder made = TransactionRequest.newBuilder();
         conditions.forEach(condition -> made.addConditions(condition.wire));
         return new Transaction(made.build());
     }
 
-    /** With these steps behind those that it has. */
+    /** Returns a copy with these steps appended. */
     public Transaction then(Step... steps) {
         return then(List.of(steps));
     }
 
-    /** With these steps behind those that it has. */
+    /** Returns a copy with these steps appended. */
     public Transaction then(List<Step> steps) {
         TransactionRequest.Builder made = wire.toBuilder();
         steps.forEach(step -> made.addSteps(step.wire));

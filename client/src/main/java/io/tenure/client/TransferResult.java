@@ -1,9 +1,9 @@
 package io.tenure.client;
 
 /**
- * Leadership was moved, or was there already.
+ * The result of a leadership transfer. The node may already have been the leader.
  *
- * @param leader node that leads
- * @param term in which it does
+ * @param leader the ID of the node that is now the leader
+ * @param term the Raft term in which it leads
  */
 public record TransferResult(int leader, long term) {}

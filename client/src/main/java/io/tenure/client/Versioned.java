@@ -5,9 +5,12 @@ import io.tenure.protocol.proto.KeyVersion;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What a key was at one moment: its value, if it had one, and its revision. Immutable. */
+/** The state of a key at one moment: its value, if it existed, and its revision. It is immutable. */
 public final class Versioned {
-    /** Of a key in a cluster that has seen nothing but SET so far. No condition holds with it, but the one that fails tells the real one. */
+    /**
+     * The revision of an existing key before the cluster's format upgrade, which the first write other than a plain SET triggers. A
+     * condition on this revision always fails, and its {@link Conflict} has the key's real revision.
+     */
     public static final long NO_REVISION = -1;
 
     private final ByteString value;
@@ -26,26 +29,29 @@ public final class Versioned {
         return value != null && told == 0 ? NO_REVISION : told;
     }
 
-    /** Whether the key was there. */
+    /** Returns whether the key existed. */
     public boolean isPresent() {
         return value != null;
     }
 
     /**
-     * Empty if the key was absent.
+     * Returns the value as text, or empty if the key was absent.
      *
-     * @throws IllegalStateException if the value is no UTF-8
+     * @throws IllegalStateException if the value is not valid UTF-8; use {@link #bytes}
      */
     public Optional<String> value() {
         return Optional.ofNullable(value).map(bytes -> Utf8.decode("the value", bytes));
     }
 
-    /** A copy of the value; empty if the key was absent. */
+    /** Returns a copy of the value's bytes, or empty if the key was absent. */
     public Optional<byte[]> bytes() {
         return Optional.ofNullable(value).map(ByteString::toByteArray);
     }
 
-    /** Grows with every change of this key and never comes again; says nothing about other keys. 0 if it was absent; or {@link #NO_REVISION}. */
+    /**
+     * Returns the key's revision, which grows with each change of the key and is never reused. It is 0 if the key was absent, and
+     * {@link #NO_REVISION} before the format upgrade. Do not compare the revisions of different keys.
+     */
     public long revision() {
         return revision;
     }

@@ -8,9 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Follows the changes of some keys at the nearest node, and at another if that fails or is cut off: in order, and each once. If no log
- * reaches back to where it stands, it lists the keys instead ({@link Changes#isResync}). Nothing is kept for it between two calls, so it
- * may be as slow as it likes and needs no closing. Any thread, one call at a time.
+ * Delivers the changes of a key range, in order and each once. It reads from the nearest node, and moves to another node if that one fails
+ * or is cut off. If the log no longer reaches back to its position, it lists the current keys instead; see {@link Changes#isResync}.
+ *
+ * <p>Nodes keep no state for a watch between two calls, so it may be consumed slowly and does not need to be closed. Any thread may use it,
+ * but only one call may be in progress at a time.
  */
 public final class Watch {
     private final TenureClient client;
@@ -33,10 +35,10 @@ public final class Watch {
     }
 
     /**
-     * Waits for the next changes; after a second without any it tells that there are none.
+     * Waits for the next changes. If nothing changes for about a second, it returns a result without entries.
      *
-     * @throws NotDoneException if no node could tell within the client's time-out; nothing is lost, call again
-     * @throws IllegalStateException if another call is under way
+     * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call it again.
+     * @throws IllegalStateException if another call on this watch is in progress
      */
     public Changes next() {
         begin();
@@ -51,14 +53,17 @@ public final class Watch {
         }
     }
 
-    /** Like {@link #next}, without waiting. Who gives up the future loses its changes, and needs a new watch from an earlier position. */
+    /**
+     * The asynchronous form of {@link #next}. If you cancel or abandon the future, its changes are lost, and you need a new watch from an
+     * earlier position.
+     */
     public CompletableFuture<Changes> nextAsync() {
         begin();
         // A copy, as nothing would be run for a future that the caller has cancelled.
         return ask().whenComplete((changes, failure) -> isAsked.set(false)).copy();
     }
 
-    /** All is told up to here. */
+    /** Returns the position up to which this watch has delivered all changes. */
     public WatchPosition position() {
         return position;
     }

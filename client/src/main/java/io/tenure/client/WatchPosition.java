@@ -3,9 +3,12 @@ package io.tenure.client;
 import io.tenure.client.logic.PositionToken;
 import io.tenure.client.logic.WatchLogic;
 
-/** A place from which a {@link Watch} can go on, at any node of the same cluster and in any process. Keep it as its text. Immutable. */
+/**
+ * A point in the log from which a {@link Watch} can resume, on any node and in any process. Store it with {@link #toString} and restore it
+ * with {@link #parse}. A position does not identify its cluster, so use it only with the cluster that it came from. It is immutable.
+ */
 public final class WatchPosition {
-    /** Before anything is known: a watch from here lists all its keys first. */
+    /** The position before any state is known. A watch that starts here first lists all its keys. */
     public static final WatchPosition START = new WatchPosition(WatchLogic.UNLISTED);
 
     final long index;
@@ -15,15 +18,15 @@ public final class WatchPosition {
     }
 
     /**
-     * Reads what {@link #toString} has written.
+     * Parses a position that {@link #toString} returned.
      *
-     * @throws IllegalArgumentException if it is something else, or cut short
+     * @throws IllegalArgumentException if the text is not a position, or is truncated
      */
     public static WatchPosition parse(String token) {
         return new WatchPosition(PositionToken.parse(token));
     }
 
-    /** Whether a watch that stands here has told all up to {@code other}. */
+    /** Returns whether a watch at this position has delivered every change up to {@code other}. */
     public boolean hasReached(WatchPosition other) {
         return index >= other.index;
     }
@@ -38,7 +41,7 @@ public final class WatchPosition {
         return Long.hashCode(index);
     }
 
-    /** A token whose form may change; later releases read it. */
+    /** Returns an opaque token. Its format may change, but later versions can still parse it. */
     @Override
     public String toString() {
         return PositionToken.of(index);

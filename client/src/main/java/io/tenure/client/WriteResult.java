@@ -6,18 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A write that is over: done, or certainly not, as a condition did not hold.
+ * The result of a write. Either the write was applied, or {@link #held} is false and nothing changed.
  *
- * <p>If its first answer got lost, the cluster still knows whether it held and changed something, its revision, a sum and a length. It does
- * not keep the conflict, previous values, or the results of several steps: those are empty then.
+ * <p>If the first response was lost and the client retried, the result still has {@code held}, {@code changed}, the revision, and the sum
+ * or length of a single step. The cluster does not store the conflict, previous values or the results of several steps, so those are then
+ * empty.
  *
- * @param node id of the node that confirmed it
- * @param term of that node then
- * @param index of the write in the replicated log; a later write has a larger one, unless it changed nothing
- * @param held whether all its conditions held, and each addition had a sum
- * @param changed whether it changed a key; of a deletion, whether there was something
- * @param conflict why it did not hold
- * @param steps one for each step of a transaction that held
+ * @param node the ID of the node that responded
+ * @param term the Raft term of that node at the time
+ * @param index the log index of the write. A later write has a higher index, unless it changed nothing.
+ * @param held whether all conditions and all additions succeeded
+ * @param changed whether the write changed a key; for a delete, whether the key existed
+ * @param conflict the reason why {@code held} is false
+ * @param steps the result of each step, if the write was a transaction that succeeded
  */
 public record WriteResult(
         int node,
@@ -27,12 +28,12 @@ public record WriteResult(
         boolean changed,
         Optional<Conflict> conflict,
         List<StepResult> steps) {
-    /** Copies the list. */
+    /** Copies the list of step results. */
     public WriteResult {
         steps = List.copyOf(steps);
     }
 
-    /** Of a plain SET. */
+    /** Creates the result of a plain SET. */
     public WriteResult(int node, long term, long index) {
         this(node, term, index, true, true, Optional.empty(), List.of());
     }
@@ -56,17 +57,17 @@ public record WriteResult(
     }
 
     /**
-     * Of the keys that it set; {@link Versioned#NO_REVISION} if it changed nothing. A cluster's first write that is no plain SET gives all older keys
-     * a new one.
+     * Returns the new revision of the keys that the write set, or {@link Versioned#NO_REVISION} if it changed nothing. A revision from
+     * before the cluster's format upgrade becomes invalid at that upgrade, which gives all existing keys a new one.
      */
     public long revision() {
         return changed ? index : Versioned.NO_REVISION;
     }
 
     /**
-     * Of {@link TenureClient#add}.
+     * Returns the new value of the counter after {@link TenureClient#add}.
      *
-     * @throws IllegalStateException if there is none
+     * @throws IllegalStateException if the addition failed, or the write had no single step that ran
      */
     public long sum() {
         if (steps.size() != 1 || steps.get(0).skipped()) {

@@ -1,8 +1,8 @@
 /**
- * The client SDK: reads and writes string keys, follows leader changes and resends until it is answered. Begin with
- * {@link io.tenure.client.TenureClient}.
+ * The Java SDK for Tenure. Start with {@link io.tenure.client.TenureClient}, which reads and writes keys, follows leader changes, and
+ * retries requests without applying a write twice. Locks and leader election are in {@link io.tenure.client.recipes}.
  *
- * <p>One daemon thread a client, an event loop of Netty, does everything; callers hand it their calls and get futures.
- * What it decides is in the package {@code logic}; this one adds the clock, the connections and the thread.
+ * <p>Each client runs on one daemon thread, a Netty event loop, which also completes its futures. The packages {@code logic} and
+ * {@code shaded} are internal.
  */
 package io.tenure.client;

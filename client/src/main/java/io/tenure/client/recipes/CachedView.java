@@ -17,12 +17,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The keys of a prefix in this process's memory, kept current by a watch on one daemon thread. It is always a state that the store has
- * had, never half a transaction, and never goes back; it lags while the cluster can't be reached or this process is paused. Keys and
- * values that are not UTF-8 are left out, and so are the queue keys of {@link FencedLock}.
+ * A local copy of the keys with a prefix, which a watch on one daemon thread keeps current. It is thread-safe.
+ *
+ * <p>The view always shows a state that the store has had. It never shows part of a transaction, and never goes back in time. It lags while
+ * the cluster is unreachable or this process is paused. It omits keys and values that are not UTF-8, and the queue keys of
+ * {@link FencedLock}.
  */
 public final class CachedView implements AutoCloseable {
-    /** Keys and values as they were at that position. */
+    /**
+     * The contents of a view at one position.
+     *
+     * @param values the values, by their whole key
+     * @param position the position of that state in the log
+     */
     public record Snapshot(SortedMap<String, String> values, WatchPosition position) {}
 
     private final Watch watch;
@@ -37,15 +44,17 @@ public final class CachedView implements AutoCloseable {
     private WatchPosition position = WatchPosition.START;
     private long askedNanos;
 
-    /** Waits until it has all keys of the prefix. */
+    /** Creates a view, and waits until it has loaded all keys with the prefix. */
     public CachedView(TenureClient client, String prefix) {
         this(client, prefix, Optional.empty());
     }
 
     /**
-     * The same, with a listener that receives all later changes in order, on a thread of its own. The view shows those changes by then,
-     * and may show newer ones. Whatever the listener throws is logged. It may block: the view pauses only while 16 MiB of changes are
-     * waiting for it.
+     * Creates a view with a listener, and waits until it has loaded all keys with the prefix.
+     *
+     * <p>The listener receives all later changes in order, on its own thread. By then, the view shows those changes and possibly newer
+     * ones. Anything that the listener throws is logged. The listener may block: the view pauses only while 16 MiB of changes are waiting
+     * for it.
      */
     public CachedView(TenureClient client, String prefix, Consumer<List<KeyEntry>> listener) {
         this(client, prefix, Optional.of(Objects.requireNonNull(listener, "listener is null")));
@@ -58,17 +67,17 @@ public final class CachedView implements AutoCloseable {
         worker = new Worker("tenure-cached-view", () -> !client.isClosed() && follow());
     }
 
-    /** By the whole key, prefix included; empty if it is absent. */
+    /** Returns the cached value of a key, or empty if the key is absent. Pass the whole key, including the prefix. */
     public synchronized Optional<String> get(String key) {
         return Optional.ofNullable(values.get(key));
     }
 
-    /** A copy. */
+    /** Returns an unmodifiable copy of the view's current contents. */
     public synchronized Snapshot snapshot() {
         return new Snapshot(Collections.unmodifiableSortedMap(new TreeMap<>(values)), position);
     }
 
-    /** Since it asked for the last answer that it has: up to two seconds while all is well. */
+    /** Returns the time since the view sent its last request that got a response. It is at most two seconds when the cluster is healthy. */
     public synchronized Duration silence() {
         return Duration.ofNanos(System.nanoTime() - askedNanos);
     }
@@ -112,7 +121,9 @@ public final class CachedView implements AutoCloseable {
         askedNanos = asked;
     }
 
-    /** Stops following; the view can still be read. A running listener is interrupted and awaited for up to five seconds. */
+    /**
+     * Stops updating the view, which can still be read. A running listener is interrupted, and this method waits up to five seconds for it.
+     */
     @Override
     public void close() {
         worker.close();

@@ -4,22 +4,25 @@ import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
 
-/** A number of 64 bits that many processes add to. Each addition counts once, through failovers and pauses, and is told its own sum. */
+/**
+ * A signed 64-bit counter that many processes can add to. Each addition counts once, even across failovers and pauses. It is thread-safe.
+ */
 public final class Counter {
     private final TenureClient client;
     private final String key;
 
-    /** The counter under that key; 0 while it is absent. */
+    /** Creates a counter that is stored under the given key. An absent key counts as 0. */
     public Counter(TenureClient client, String key) {
         this.client = client;
         this.key = key;
     }
 
     /**
-     * Adds, and returns the sum. An unknown outcome is asked for once more, as a pause of this process may have used up the time-out.
+     * Adds the amount and returns the new value. If the outcome is unknown, this method retries once, because a pause of this process may
+     * have used up the timeout.
      *
-     * @throws IllegalStateException if the key holds no number, or the sum is out of range
-     * @throws OutcomeUnknownException if it is still unknown; {@link TenureClient#ask} settles it later
+     * @throws IllegalStateException if the key's value is not an integer, or the sum overflows
+     * @throws OutcomeUnknownException if the outcome is still unknown; retry later with {@link TenureClient#ask}
      */
     public long add(long amount) {
         WriteResult result;
@@ -36,9 +39,9 @@ public final class Counter {
     }
 
     /**
-     * What it stands at.
+     * Returns the current value.
      *
-     * @throws NumberFormatException if the key holds no number
+     * @throws NumberFormatException if the key's value is not an integer
      */
     public long get() {
         String value = client.get(key).orElse("0");

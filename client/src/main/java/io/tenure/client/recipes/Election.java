@@ -6,22 +6,22 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * Picks one leader among the instances of an application: who holds a {@link FencedLock}, whose value names it. One that was paused
- * may believe that it leads when another does; its {@link HeldKey#guard} fails then.
+ * Elects one leader among the instances of an application. The leader is the holder of a {@link FencedLock} whose value is its name. After
+ * a pause, a former leader may still believe that it leads, but writes with its {@link HeldKey#guard} fail.
  */
 public final class Election {
     private final KeepAlive keepAlive;
     private final String key;
 
-    /** The election under that key. */
+    /** Creates an election on the given key, without entering it. */
     public Election(KeepAlive keepAlive, String key) {
         this.keepAlive = keepAlive;
         this.key = key;
     }
 
     /**
-     * Waits until this candidate leads, however long others lead or the cluster is unreachable. Candidates take turns in the order of
-     * their arrival. The candidate leads until {@link HeldKey#ended}; closing the result resigns.
+     * Waits until this candidate is the leader, however long others lead or the cluster is unreachable. Candidates are elected in the order
+     * of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key to resign.
      *
      * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, or the key or name is too long
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
@@ -32,12 +32,12 @@ public final class Election {
                 .orElseThrow();
     }
 
-    /** Who leads; empty if nobody does. */
+    /** Returns the name of the current leader, or empty if there is none. The read is linearizable. */
     public Optional<String> leader() {
         return keepAlive.client.get(key, keepAlive.client.options().linearizableReadMode());
     }
 
-    /** Tells who leads, and then each change; a deletion means that nobody does. */
+    /** Returns a watch that delivers the current leader, and then each change. A deleted key means that there is no leader. */
     public Watch observe() {
         return keepAlive.client.listAndWatch(KeyRange.key(key));
     }

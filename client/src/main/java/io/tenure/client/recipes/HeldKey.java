@@ -10,8 +10,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A key that a {@link KeepAlive} renews for this process. A process can be paused right after {@link #isHeld} has said yes; so what
- * must not be done late is written with {@link #guard}, or elsewhere with {@link #token}. Any thread.
+ * A key that a {@link KeepAlive} renews for this process, such as a lock or a leadership. It is thread-safe.
+ *
+ * <p>A process can be paused right after {@link #isHeld} returned true, and lose the key meanwhile. Protect writes to Tenure with
+ * {@link #guard}, and requests to other systems with {@link #token}.
  */
 public final class HeldKey implements AutoCloseable {
     /** Decides when a key ends that has not been released. */
@@ -47,22 +49,22 @@ public final class HeldKey implements AutoCloseable {
         valueBytes = value.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** The fencing token: the key's revision, which is larger for each later holder. */
+    /** Returns the fencing token, which is the key's revision. Each later holder gets a larger token. */
     public long token() {
         return token;
     }
 
-    /** Holds as long as the key is this holder's; the store refuses a write with it afterwards. */
+    /** Returns a condition that succeeds only while the key belongs to this holder. Add it to each write that needs the lock. */
     public Condition guard() {
         return Condition.hasRevision(key, token);
     }
 
-    /** Whether the key can't have expired yet, by this process's clock. Once false, it stays so. */
+    /** Returns true if the key is not released and, by this process's clock, cannot have expired yet. Once false, it stays false. */
     public boolean isHeld() {
         return leftNanos() > 0;
     }
 
-    /** Completes once the key is lost or released. Callbacks run on a thread of their own and may block. */
+    /** Returns a future that completes when the key is lost or released. Its callbacks run on their own thread and may block. */
     public CompletableFuture<Void> ended() {
         return ended.thenRunAsync(() -> {}, CALLBACKS);
     }
@@ -93,8 +95,8 @@ public final class HeldKey implements AutoCloseable {
     }
 
     /**
-     * Deletes the key, unless it belongs to somebody else by now. Waits for the deletion for up to the client's timeout, also on an
-     * interrupted thread, but not in a callback of the client. It never throws: a failed deletion is logged and retried in the
+     * Deletes the key, unless it now belongs to another holder. This method waits for the deletion for up to the client's timeout, even on
+     * an interrupted thread, but does not wait in a callback of the client. It never throws: a failed deletion is logged and retried in the
      * background while the {@link KeepAlive} is open, and otherwise the key expires.
      */
     @Override

@@ -20,9 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps keys for as long as this process lives and reaches the cluster: each has a time to live, and all are renewed together three
- * times in it. Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not delay them.
- * It has one daemon thread; one KeepAlive suffices for a process.
+ * Keeps keys alive while this process runs and can reach the cluster. Each key has a TTL, and all keys are renewed together three times per
+ * TTL.
+ *
+ * <p>Its requests go through {@link TenureClient#backgroundClient}, so the application's load and callbacks do not delay them. It is
+ * thread-safe and has one daemon thread. One KeepAlive is enough for a process.
  */
 public final class KeepAlive implements AutoCloseable {
     /** The pause before a recipe repeats a failed request. */
@@ -43,9 +45,11 @@ public final class KeepAlive implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Starts one. The time to live is how long others wait for a process that has died; make it several times as long as a failover.
+     * Creates a KeepAlive and starts its thread.
      *
-     * @throws IllegalArgumentException unless that is 100 ms to 1 day
+     * @param client the client to use; close it after this KeepAlive
+     * @param timeToLive how long others wait for a process that has died. Choose several times the duration of a failover.
+     * @throws IllegalArgumentException if the TTL is not from 100 ms to 1 day
      */
     public KeepAlive(TenureClient client, Duration timeToLive) {
         if (timeToLive.compareTo(Duration.ofMillis(100)) < 0 || timeToLive.compareTo(Duration.ofDays(1)) > 0) {
@@ -63,10 +67,10 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     /**
-     * Creates the key and keeps it. The result is empty if the key exists already, or if the responses came too late to trust them. If
-     * this method throws, a key that it may have created is deleted in the background.
+     * Creates a key and keeps renewing it. The result is empty if the key already exists, or if the responses came so late that the key may
+     * have expired. If this method throws, a key that it may have created is deleted in the background.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if this KeepAlive or its client is closed
      */
     public Optional<HeldKey> claim(String key, String value) {
         return claim(key, value, HeldKey.Kind.EXCLUSIVE);
@@ -191,8 +195,8 @@ public final class KeepAlive implements AutoCloseable {
     }
 
     /**
-     * Releases all keys, many in each request; call it before the client is closed. It waits as {@link HeldKey#close} does and never
-     * throws. Keys that could not be deleted expire.
+     * Deletes all keys of this KeepAlive and stops renewing. Call it before you close the client. It waits as {@link HeldKey#close} does,
+     * and never throws. Keys that could not be deleted expire.
      */
     @Override
     public void close() {

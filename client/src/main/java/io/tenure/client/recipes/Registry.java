@@ -9,15 +9,17 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The living instances of a service, a key for each under one prefix. One that has died is listed for its time to live at most, and
- * the time without a leader. One that was paused for longer drops out, and registers again by itself. An outage of the
- * cluster removes no running instance: its key does not expire meanwhile, and is renewed afterwards.
+ * A registry of the live instances of a service, with one key for each instance under a prefix. It is thread-safe.
+ *
+ * <p>An instance that has died stays listed for up to its TTL, plus any time during which the cluster has no leader. An instance that is
+ * paused for longer than the TTL drops out, and registers again automatically. A cluster outage removes no running instance, because keys
+ * do not expire during it.
  */
 public final class Registry {
     private final KeepAlive keepAlive;
     private final String prefix;
 
-    /** An instance is listed until this is closed. Has one daemon thread. */
+    /** The registration of one instance, which stays listed until you close it. It has one daemon thread. */
     public final class Registration implements AutoCloseable {
         private final String key;
         private final String details;
@@ -44,7 +46,7 @@ public final class Registry {
             return true;
         }
 
-        /** Removes the instance, as {@link HeldKey#close} releases a key. */
+        /** Removes the instance from the registry. This method waits as {@link HeldKey#close} does. */
         @Override
         public void close() {
             isClosed = true;
@@ -53,16 +55,19 @@ public final class Registry {
         }
     }
 
-    /** The registry under that prefix, as in {@code "services/billing/"}. */
+    /** Creates a registry whose keys have the given prefix, such as {@code "services/billing/"}. */
     public Registry(KeepAlive keepAlive, String prefix) {
         this.keepAlive = keepAlive;
         this.prefix = prefix;
     }
 
     /**
-     * Lists an instance with what others need to know of it. Waits for an earlier life of the same name to expire.
+     * Registers an instance. If the name is taken, for example by an earlier run of the same process, this method waits for that key to
+     * expire.
      *
-     * @throws IllegalStateException if the name is still taken after twice the time to live
+     * @param name the name of the instance, which is appended to the prefix
+     * @param details what others need to know about the instance, such as its address
+     * @throws IllegalStateException if the name is still taken after twice the TTL
      */
     public Registration register(String name, String details) {
         String key = prefix + name;
@@ -78,7 +83,12 @@ public final class Registry {
                 claim.get().or(() -> wait.untilAbsent(key, () -> false) ? claim.get() : Optional.empty()));
     }
 
-    /** Their details by name. A {@link CachedView} of the prefix follows them without asking each time. */
+    /**
+     * Returns the details of all registered instances, by name. To follow them without a request each time, use a {@link CachedView} of the
+     * prefix.
+     *
+     * @throws IllegalStateException if a key or value under the prefix is not valid UTF-8
+     */
     public SortedMap<String, String> instances() {
         SortedMap<String, String> instances = new TreeMap<>();
         keepAlive
