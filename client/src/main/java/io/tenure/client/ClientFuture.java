@@ -15,7 +15,8 @@ final class ClientFuture<T> extends CompletableFuture<T> {
     private EventExecutor completer;
 
     static IllegalStateException blockingInCallback() {
-        return new IllegalStateException("a blocking call in a callback of the client; use the asynchronous methods");
+        return new IllegalStateException(
+                "a blocking call in a callback would deadlock the client; use the asynchronous methods");
     }
 
     void completedBy(EventExecutor thread) {

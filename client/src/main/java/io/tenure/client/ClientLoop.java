@@ -132,7 +132,7 @@ final class ClientLoop implements ClientLink.Listener {
                         options.attemptTimeout().toNanos(), options.timeout().toNanos() / 2);
                 loop.schedule(() -> either.complete(null), longest, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                log().debug("closed meanwhile, which ends the future", e);
+                log().debug("the client was closed meanwhile, which completes the future", e);
             }
         }
         return either;
@@ -217,7 +217,7 @@ final class ClientLoop implements ClientLink.Listener {
             step.run();
         } catch (RuntimeException | Error e) {
             closed = true;
-            log().error("the client failed and ends", e);
+            log().error("the client failed unexpectedly and is closing", e);
             List.copyOf(calls.values()).forEach(call -> call.fail("the client failed: " + e, e));
             calls.clear();
             refuseInbox();

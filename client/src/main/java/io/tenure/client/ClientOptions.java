@@ -35,7 +35,7 @@ public record ClientOptions(
     public ClientOptions {
         addresses = List.copyOf(Objects.requireNonNull(addresses, "addresses is null"));
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("no address given; write host:port,host:port");
+            throw new IllegalArgumentException("no address given; use the form host:port,host:port");
         }
         addresses.forEach(HostPort::parse);
         checkTime("timeout", timeout);

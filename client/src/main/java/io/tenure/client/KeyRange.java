@@ -78,7 +78,7 @@ public final class KeyRange {
         String wrong =
                 Limits.tooLong("bound", Math.max(start.size(), end == null ? 0 : end.size()), Limits.BOUND_BYTES_MAX);
         if (end != null && ByteString.unsignedLexicographicalComparator().compare(start, end) > 0) {
-            wrong = "the range ends before it starts; the lower key comes first, also for a scan in reverse";
+            wrong = "the range ends before it starts; give the lower key first, even for a reverse scan";
         }
         if (wrong != null) {
             throw new InvalidRequestException(wrong, -1, -1);

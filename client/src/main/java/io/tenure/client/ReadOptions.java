@@ -28,7 +28,7 @@ public record ReadOptions(ReadMode mode, Duration maxStaleness) {
         }
         if (mode == ReadMode.SESSION && !maxStaleness.equals(STALENESS_DEFAULT)) {
             throw new IllegalArgumentException(
-                    "SESSION reads cannot obey maxStaleness; use ReadOptions.notOlderThan to bound the age of the data");
+                    "SESSION reads cannot enforce maxStaleness; use ReadOptions.notOlderThan to bound the age of the data");
         }
     }
 

@@ -28,7 +28,7 @@ public record RequestId(long session, long birthIndex, long number, String key, 
             Objects.requireNonNull(value, "value is null");
         }
         if (session == 0 || number < 1) {
-            throw new IllegalArgumentException("a request id has a session and a number from 1");
+            throw new IllegalArgumentException("a request ID needs a session other than 0 and a number of at least 1");
         }
     }
 

@@ -39,7 +39,7 @@ public final class Scan {
     public Scan withLimit(int keys) {
         if (keys < 0 || keys > Limits.KEYS_A_REQUEST_MAX) {
             throw new IllegalArgumentException(
-                    "the limit is " + keys + "; a page has 0 to " + Limits.KEYS_A_REQUEST_MAX + " keys");
+                    "the limit is " + keys + "; it must be 0 to " + Limits.KEYS_A_REQUEST_MAX + " keys");
         }
         return new Scan(wire.toBuilder().setLimit(keys), readOptions);
     }

@@ -160,7 +160,7 @@ final class StatusRound {
             }
         }
         if (nodes.isEmpty()) {
-            throw new NotDoneException("not done: no node has answered: " + String.join("; ", reasons), -1, -1, null);
+            throw new NotDoneException("not done: no node responded: " + String.join("; ", reasons), -1, -1, null);
         }
         return nodes.values().stream()
                 .flatMap(node -> node.getSlowWritesList().stream().map(told -> slowWrite(node.getNodeId(), told)))

@@ -101,7 +101,7 @@ public final class Step {
     public Step expiringIn(Duration timeToLive) {
         if (Objects.requireNonNull(timeToLive, "timeToLive is null").compareTo(Duration.ZERO) <= 0
                 || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
-            throw new InvalidRequestException("a time to live must be above 0 and at most 100 years", -1, -1);
+            throw new InvalidRequestException("a TTL must be greater than 0 and at most 100 years", -1, -1);
         }
         return new Step(
                 wire.toBuilder().setMillisFromNow(timeToLive.minusNanos(1).toMillis() + 1));

@@ -621,8 +621,7 @@ public final class TenureClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw leave.apply("interrupted while waiting", e);
         } catch (TimeoutException e) {
-            throw leave.apply(
-                    "the client's own thread is held up, by a callback that blocks or an overloaded machine", e);
+            throw leave.apply("the client's thread is stalled, by a blocking callback or an overloaded machine", e);
         }
     }
 
@@ -640,10 +639,10 @@ public final class TenureClient implements AutoCloseable {
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TenureException outcome) {
-                outcome.addSuppressed(new Throwable("waited for here"));
+                outcome.addSuppressed(new Throwable("the blocking call was made here"));
                 throw outcome;
             }
-            throw new IllegalStateException("a call ended without outcome", e.getCause());
+            throw new IllegalStateException("the call failed with an unexpected exception", e.getCause());
         }
     }
 }

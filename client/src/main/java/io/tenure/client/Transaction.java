@@ -106,7 +106,7 @@ public final class Transaction implements Serializable {
             try {
                 return new Transaction(TransactionRequest.parseFrom(bytes));
             } catch (InvalidProtocolBufferException e) {
-                InvalidObjectException invalid = new InvalidObjectException("no transaction");
+                InvalidObjectException invalid = new InvalidObjectException("the serialized transaction is corrupt");
                 invalid.initCause(e);
                 throw invalid;
             }

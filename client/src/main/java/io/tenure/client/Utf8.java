@@ -47,7 +47,7 @@ final class Utf8 {
      */
     static String decode(String what, ByteString bytes) {
         if (!bytes.isValidUtf8()) {
-            throw new IllegalStateException(what + " is not valid UTF-8; take it as bytes");
+            throw new IllegalStateException(what + " is not valid UTF-8; read it as bytes instead");
         }
         return bytes.toStringUtf8();
     }

@@ -77,7 +77,7 @@ public final class Watch {
 
     private void begin() {
         if (!isAsked.compareAndSet(false, true)) {
-            throw new IllegalStateException("the watch is asked again before it has answered");
+            throw new IllegalStateException("another call on this watch is still in progress");
         }
     }
 

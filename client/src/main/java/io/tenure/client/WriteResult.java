@@ -73,8 +73,8 @@ public record WriteResult(
         if (steps.size() != 1 || steps.get(0).skipped()) {
             throw new IllegalStateException(
                     held
-                            ? "no sum: the write was no single addition"
-                            : "no sum: the value is no whole number, the sum is beyond 64 bits, or a condition did not hold");
+                            ? "there is no sum: the write was not a single addition"
+                            : "there is no sum: the value is not an integer, the sum overflows 64 bits, or a condition failed");
         }
         return steps.get(0).number();
     }

@@ -83,7 +83,7 @@ class CallersWhoLeaveTest {
         Throwable never = failureOfSet("a", "3");
         assertThat(never)
                 .isInstanceOf(NotDoneException.class)
-                .hasMessageMatching("not done: the client's own thread is held up, .*, never sent");
+                .hasMessageMatching("not done: the client's thread is stalled, .*, never sent");
         cluster.script = (node, request) -> null;
         end.countDown();
         blocked.join();

@@ -51,7 +51,7 @@ class ClientProcessIT {
             assertThat(client.answer()).isEqualTo("done");
             stopFor(client, Duration.ofMillis(3_500), true);
             assertThat(client.answer())
-                    .contains("outcome unknown: gave up after", "in which the client itself stood still for")
+                    .contains("outcome unknown: gave up after", "during which the client itself was paused for")
                     .contains("Optional[");
         }
     }

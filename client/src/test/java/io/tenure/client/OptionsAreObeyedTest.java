@@ -31,7 +31,7 @@ final class OptionsAreObeyedTest {
     @Test
     void aSessionReadRefusesAStalenessBound() {
         assertThatThrownBy(() -> new ReadOptions(ReadMode.SESSION, Duration.ofMillis(100)))
-                .hasMessageStartingWith("SESSION reads cannot obey maxStaleness");
+                .hasMessageStartingWith("SESSION reads cannot enforce maxStaleness");
     }
 
     @Test

@@ -152,7 +152,7 @@ class TenureClientTest {
                 .hasMessageMatching("not done: gave up after \\d+ ms, never sent; node . at .* knows no leader");
         assertThatThrownBy(() -> client.get("a"))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessageContaining("does not lead and knows no leader");
+                .hasMessageContaining("is not the leader and knows no leader");
         assertThat(cluster.requests.get()).as("no busy loop").isLessThan(200);
     }
 
@@ -272,7 +272,8 @@ class TenureClientTest {
                 return e.getMessage();
             }
         });
-        assertThat(told.join()).isIn("a blocking call in a callback of the client; use the asynchronous methods");
+        assertThat(told.join())
+                .isIn("a blocking call in a callback would deadlock the client; use the asynchronous methods");
     }
 
     @Test

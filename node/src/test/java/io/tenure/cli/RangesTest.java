@@ -277,9 +277,9 @@ final class RangesTest {
         assertThat(kv("delete-prefix", "a/")).isEqualTo("0 2\n");
         assertThat(kv("watch", "--key", "a/1", "--from", before, "--changes", "2"))
                 .isEqualTo("0 SET\ta/1\tx\\ty\\n\\x1b\nDEL\ta/1\n");
-        assertThat(kv("watch", "--from", "17")).startsWith("1 kv: '17' is no position");
+        assertThat(kv("watch", "--from", "17")).startsWith("1 kv: '17' is not a watch position");
         assertThat(kv("scan", "--start", "b", "--before", "a")).startsWith("1 kv: the range ends before it starts");
-        assertThat(kv("set", "a", "b", "--ttl", "0s")).startsWith("1 kv: a time to live must be above 0");
+        assertThat(kv("set", "a", "b", "--ttl", "0s")).startsWith("1 kv: a TTL must be greater than 0");
     }
 
     @Test

@@ -167,7 +167,7 @@ final class HttpPortTest {
         assertThat(ask("GET", "/keys?prefx=a", "")).startsWith("400 ").contains("'prefx'", "allowed: prefix");
         assertThat(ask("GET", "/keys?limit=1001", "")).startsWith("400 ").contains("0..1000");
         assertThat(ask("GET", "/keys?start=b&end=a", "")).startsWith("400 ");
-        assertThat(ask("GET", "/watch?after=12", "")).startsWith("400 ").contains("no position");
+        assertThat(ask("GET", "/watch?after=12", "")).startsWith("400 ").contains("not a watch position");
         assertThat(ask("PUT", "/keys/" + "k".repeat(4097), ""))
                 .startsWith("400 ")
                 .contains("4096");

@@ -56,7 +56,7 @@ final class FullMemoryIT {
             } catch (OutcomeUnknownException e) {
                 // A slow machine: the same once more.
             } catch (NotDoneException e) {
-                if (e.getMessage().contains("takes no writes now")) {
+                if (e.getMessage().contains("is not accepting writes")) {
                     assertThat(e).hasMessageContaining("the memory of node");
                     return i;
                 }

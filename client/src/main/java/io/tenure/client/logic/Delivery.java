@@ -279,7 +279,7 @@ final class Delivery {
             Attempt attempt = operation.current;
             Node node = attempt.node();
             search.timedOut(now, node, node.lastHeardNanos <= attempt.sentAtNanos());
-            String cause = node.name() + " did not answer in " + Outcomes.millis(attemptTimeoutNanos);
+            String cause = node.name() + " did not respond within " + Outcomes.millis(attemptTimeoutNanos);
             operation.note(node.id, operation.lastTerm, cause);
             operation.tried(node);
         }

@@ -246,6 +246,6 @@ final class LeaderSearch {
                 text.append(text.length() == 0 ? "" : "; ").append(node.lastError);
             }
         }
-        return text.length() == 0 ? "no answer yet" : text.toString();
+        return text.length() == 0 ? "no node has responded yet" : text.toString();
     }
 }

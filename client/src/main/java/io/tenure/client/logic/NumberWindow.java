@@ -29,7 +29,7 @@ final class NumberWindow {
     /** Opens the next number. Needs {@link #hasRoom()}. */
     long open() {
         if (!hasRoom()) {
-            throw new IllegalStateException("window of " + window + " is full");
+            throw new IllegalStateException("the window of " + window + " request numbers is full");
         }
         open.set(slot(next));
         return next++;

@@ -65,7 +65,7 @@ final class Outcomes {
                                 : TransferRequest.newBuilder()
                                         .setTarget(operation.target)
                                         .build());
-            case OPERATION_NOT_SET -> throw new IllegalArgumentException("no operation");
+            case OPERATION_NOT_SET -> throw new IllegalArgumentException("the request has no operation");
         };
         return request.build();
     }
@@ -87,7 +87,7 @@ final class Outcomes {
             case SCAN, WATCH -> new Result.Spanned(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
-            default -> throw new IllegalStateException("nobody is told of " + operation.kind);
+            default -> throw new IllegalStateException("no result is defined for " + operation.kind);
         };
     }
 
@@ -99,7 +99,7 @@ final class Outcomes {
      */
     static Failed failed(Operation operation, String because, String trouble) {
         if (operation.kind == OperationCase.STATUS) {
-            String why = operation.lastCause == null ? "no answer: " + because : operation.lastCause;
+            String why = operation.lastCause == null ? "no response: " + because : operation.lastCause;
             return new Failed(Failure.NOT_DONE, operation.lastNode, operation.lastTerm, why, null);
         }
         boolean unknown = isUnknown(operation);
@@ -172,7 +172,7 @@ final class Outcomes {
                 : operation.transaction.getSerializedSize();
         int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX;
         return wrong == null && bytes > bytesMax
-                ? "request of " + bytes + " bytes in all: the limit is " + bytesMax
+                ? "request of " + bytes + " bytes in total: the limit is " + bytesMax
                 : wrong;
     }
 
@@ -180,7 +180,8 @@ final class Outcomes {
     static String whyInvalid(ClientReply reply) {
         return reply.getReason().startsWith("a request needs an operation")
                 ? "node " + reply.getNodeId()
-                        + " knows only set and get of one key; this is refused until all nodes are upgraded"
+                        + " runs an old version that supports only SET and GET of one key;"
+                        + " this operation is refused until all nodes are upgraded"
                 : reply.getReason();
     }
 
@@ -192,20 +193,20 @@ final class Outcomes {
             case NOT_LEADER ->
                 who
                         + (reply.getLeaderId() < 0
-                                ? "does not lead and knows no leader"
-                                : "does not lead, but knows node " + reply.getLeaderId() + " as leader")
+                                ? "is not the leader and knows no leader"
+                                : "is not the leader; it reports node " + reply.getLeaderId() + " as the leader")
                         + more;
-            case NO_LEASE -> who + "leads without a lease" + more;
+            case NO_LEASE -> who + "is the leader but has no valid lease" + more;
             case BUSY -> who + "is busy" + more;
-            case DISK_FULL -> who + "takes no writes now" + more;
-            case NOT_CURRENT -> who + "is not as current as asked" + more;
-            case NOT_TRANSFERRED -> who + "did not hand over" + more;
-            case INVALID -> who + "calls the request invalid" + more;
+            case DISK_FULL -> who + "is not accepting writes" + more;
+            case NOT_CURRENT -> who + "has data that is too stale for this read" + more;
+            case NOT_TRANSFERRED -> who + "did not transfer leadership" + more;
+            case INVALID -> who + "rejected the request as invalid" + more;
             // What became of the operation is said by its outcome alone, whatever a node adds.
-            case UNKNOWN -> who + "lost the leadership before it could answer";
-            case SESSION_EXPIRED -> who + "no longer knows the session";
-            case NUMBER_TOO_OLD -> who + "no longer keeps so old a request number";
-            default -> who + "answered " + reply.getOutcome() + more;
+            case UNKNOWN -> who + "lost leadership before it could respond";
+            case SESSION_EXPIRED -> who + "no longer knows the client's session";
+            case NUMBER_TOO_OLD -> who + "no longer remembers this request ID, because it is too old";
+            default -> who + "responded with " + reply.getOutcome() + more;
         };
     }
 

@@ -23,7 +23,7 @@ public final class PositionToken {
         Matcher found = TOKEN.matcher(token.strip());
         if (!found.matches()) {
             throw new IllegalArgumentException(
-                    "'" + token + "' is no position; give one as a watch or a scan has told it");
+                    "'" + token + "' is not a watch position; use one that a watch or a scan returned");
         }
         return Long.parseLong(found.group(1), Character.MAX_RADIX) - 1;
     }

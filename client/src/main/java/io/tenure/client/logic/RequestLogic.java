@@ -154,7 +154,7 @@ public final class RequestLogic {
         Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
         operation.wantsSlowWrites = wantsSlowWrites;
         if (asked == null) {
-            String reason = "not done: no such address, or too many: " + address;
+            String reason = "not done: the address is invalid, or the client knows too many addresses: " + address;
             delivery.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));
         } else if (admit(operation)) {
             delivery.submitTo(now, asked, operation);
@@ -208,7 +208,8 @@ public final class RequestLogic {
         }
         String reason = invalid != null ? invalid : closedBecause;
         if (operation.isAsked) {
-            delivery.complete(operation, Outcomes.failed(operation, reason, "asked for again"));
+            delivery.complete(
+                    operation, Outcomes.failed(operation, reason, "this call was a retry of an earlier write"));
         } else if (invalid != null) {
             delivery.complete(operation, Outcomes.refused(Failure.INVALID, reason));
         } else {
@@ -230,7 +231,8 @@ public final class RequestLogic {
                 clusterId = hello.getClusterId();
                 delivery.connected(now, node, hello);
             } else {
-                String reason = "belongs to cluster " + hello.getClusterId() + ", the others to " + clusterId;
+                String reason =
+                        "belongs to cluster " + hello.getClusterId() + ", but the other nodes belong to " + clusterId;
                 delivery.hangUp(now, node, reason);
             }
         }

@@ -69,7 +69,7 @@ final class Silence {
     /** What to add to how long an operation took, if the client itself is a part of the reason. */
     String ownPart(Operation operation) {
         return operation.startedAtNanos < awokeAtNanos
-                ? ", in which the client itself stood still for " + Outcomes.millis(stoodStillNanos)
+                ? ", during which the client itself was paused for " + Outcomes.millis(stoodStillNanos)
                 : "";
     }
 
@@ -96,14 +96,14 @@ final class Silence {
         search.timedOut(now, node, true);
         boolean isConnecting = node.state == Node.State.CONNECTING;
         if (isConnecting && node.connectingAttempts < HANDSHAKE_ATTEMPTS_MAX && isWorthWaitingFor(node)) {
-            node.lastError =
-                    node.name() + ": no answer in " + Outcomes.millis(node.connectingAttempts * attemptTimeoutNanos);
+            node.lastError = node.name() + ": no response within "
+                    + Outcomes.millis(node.connectingAttempts * attemptTimeoutNanos);
             node.connectingAttempts++;
             node.giveUpAtNanos = now + attemptTimeoutNanos;
             return;
         }
         int attempts = isConnecting ? node.connectingAttempts : ATTEMPTS_MAX;
-        String reason = "no answer in " + Outcomes.millis(attempts * attemptTimeoutNanos);
+        String reason = "no response within " + Outcomes.millis(attempts * attemptTimeoutNanos);
         if (node.isAskedItself()) {
             delivery.renew(now, node, node.name() + ": " + reason);
         } else {
@@ -131,7 +131,7 @@ final class Silence {
                     search.timedOut(now, node, true);
                     isSuspect = true;
                 }
-                String cause = node.name() + " was silent for " + Outcomes.millis(now - attempt.sentAtNanos());
+                String cause = node.name() + " sent nothing for " + Outcomes.millis(now - attempt.sentAtNanos());
                 operation.note(node.id, operation.lastTerm, cause);
                 operation.tried(node);
                 delivery.retrySoon(now, operation);

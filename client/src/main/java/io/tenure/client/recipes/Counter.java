@@ -33,7 +33,7 @@ public final class Counter {
         }
         if (!result.held()) {
             throw new IllegalStateException(
-                    "counter '" + key + "' holds no whole number, or its sum with " + amount + " is beyond 64 bits");
+                    "counter '" + key + "' is not an integer, or adding " + amount + " overflows 64 bits");
         }
         return result.sum();
     }
@@ -48,7 +48,7 @@ public final class Counter {
         try {
             return Long.parseLong(value);
         } catch (NumberFormatException e) {
-            NumberFormatException named = new NumberFormatException("counter '" + key + "' holds no whole number");
+            NumberFormatException named = new NumberFormatException("counter '" + key + "' is not an integer");
             named.initCause(e);
             throw named;
         }

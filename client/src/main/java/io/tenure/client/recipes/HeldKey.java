@@ -90,7 +90,7 @@ public final class HeldKey implements AutoCloseable {
         try {
             ended.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("it ends without an exception", e);
+            throw new IllegalStateException("the future of a held key failed unexpectedly", e);
         }
     }
 

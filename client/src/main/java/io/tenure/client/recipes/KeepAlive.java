@@ -121,7 +121,7 @@ public final class KeepAlive implements AutoCloseable {
 
     private boolean keep(HeldKey made) {
         if (!made.isHeld()) {
-            log.warn("a key is released: creating it took most of its time to live of {} ms", timeToLive.toMillis());
+            log.warn("released a new key, because creating it took most of its TTL of {} ms", timeToLive.toMillis());
             made.close();
             return false;
         }

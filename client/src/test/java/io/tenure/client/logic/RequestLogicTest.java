@@ -305,7 +305,7 @@ class RequestLogicTest {
         assertThat(world.results).isEmpty();
         world.pass(1);
         assertThat(world.failed(set).failure()).isEqualTo(Failure.NOT_DONE);
-        assertThat(world.failed(set).reason()).contains("never sent").contains("no answer in 5000 ms");
+        assertThat(world.failed(set).reason()).contains("never sent").contains("no response within 5000 ms");
         assertThat(world.failed(get).failure()).isEqualTo(Failure.NOT_DONE);
         world.pass(60_000);
         assertThat(world.logic.wakeAt()).as("idle again").isEqualTo(RequestLogic.NEVER);

@@ -134,7 +134,7 @@ class SilenceTest {
         Result.Failed failed = script.failed(write);
         assertThat(failed.failure()).isEqualTo(Failure.UNKNOWN);
         assertThat(failed.writeId()).isNotNull();
-        assertThat(failed.reason()).contains("in which the client itself stood still for 19");
+        assertThat(failed.reason()).contains("during which the client itself was paused for 19");
     }
 
     @Test

@@ -38,10 +38,10 @@ final class RecipeErrorsTest {
 
         assertThatThrownBy(counter::get)
                 .isInstanceOf(NumberFormatException.class)
-                .hasMessage("counter 'visits' holds no whole number");
+                .hasMessage("counter 'visits' is not an integer");
         assertThatThrownBy(() -> counter.add(2))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageStartingWith("counter 'visits' holds no whole number, or its sum with 2");
+                .hasMessageStartingWith("counter 'visits' is not an integer, or adding 2");
     }
 
     @Test
