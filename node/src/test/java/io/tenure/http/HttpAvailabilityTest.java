@@ -75,7 +75,7 @@ final class HttpAvailabilityTest {
         RawHttp watch = connect().send("GET /watch HTTP/1.1\r\n\r\n");
 
         assertThat(watch.readBlock()).contains("HTTP/1.1 200 OK", "content-type: text/event-stream");
-        assertThat(watch.readBlock()).startsWith("event: trouble").anyMatch(line -> line.contains("starts"));
+        assertThat(watch.readBlock()).startsWith("event: trouble").anyMatch(line -> line.contains("is starting"));
         assertThat(watch.readBlock()).startsWith("event: trouble");
         assertThat(get("/watch?prefx=a")).startsWith("HTTP/1.1 400 ");
     }
