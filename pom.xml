@@ -20,6 +20,8 @@
     <module>protocol</module>
     <module>client</module>
     <module>node</module>
+    <!-- Before bench, whose tests run the release archive. -->
+    <module>deploy</module>
     <module>bench</module>
   </modules>
 
@@ -57,6 +59,8 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <build-helper-maven-plugin.version>3.6.2</build-helper-maven-plugin.version>
+    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
+    <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <!-- Only where a test builds projects of others. -->

@@ -1,14 +1,18 @@
 package io.tenure.node;
 
-import io.tenure.protocol.TenureVersion;
 import ch.qos.logback.classic.Level;
 import io.tenure.command.CommandProcess;
+import io.tenure.demo.DemoCommand;
+import io.tenure.demo.DemoException;
 import io.tenure.disk.FileDisk;
 import io.tenure.folder.JournalException;
 import io.tenure.folder.MembersFile;
 import io.tenure.journal.JournalFailure;
 import io.tenure.node.settings.Settings;
 import io.tenure.node.settings.SettingsException;
+import io.tenure.protocol.TenureVersion;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.concurrent.Callable;
@@ -24,27 +28,34 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The command line of a node. Whatever goes wrong is told in one message on standard error; the exit code says whether the
- * node was refused before it ran ({@value #REFUSED}, or {@value #NOT_YET} if that may pass) or failed while it ran ({@value #FAILED}).
+ * The command line of a node. Each error is printed as one message on standard error. The exit code says whether the node refused
+ * to start ({@value #REFUSED}, or {@value #NOT_YET} if the cause may be temporary) or failed while it was running ({@value #FAILED}).
  */
 @Command(
-        name = "java -jar node.jar",
-        description = "Runs a node of a Tenure cluster until it is told to stop (Ctrl-C or SIGTERM).",
+        description = "Runs a node of a Tenure cluster until it receives Ctrl-C or SIGTERM.",
         versionProvider = Main.Version.class,
-        subcommands = {VerifyCommand.class, RejoinCommand.class, BeginCommand.class},
+        subcommands = {DemoCommand.class, VerifyCommand.class, RejoinCommand.class, BeginCommand.class},
         mixinStandardHelpOptions = true,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The command succeeded.",
+            "1:The node refused to start, or the command failed.",
+            "2:The node failed while it was running.",
+            "75:The node's address is not available yet. A later start may succeed.",
+            "143:The node was stopped with SIGTERM (130 after Ctrl-C)."
+        },
         sortOptions = false)
 final class Main implements Callable<Integer> {
-    /** Bad usage, settings that are not allowed, data that can't be used, a port that is taken. */
+    /** The arguments or settings are invalid, the data is unusable, or a port is in use. */
     static final int REFUSED = 1;
 
-    /** The node ran and could not go on. */
+    /** The node failed while it was running. */
     static final int FAILED = 2;
 
-    /** An address to listen on is not there, or its name does not resolve; another start may find it. Of sysexits.h: a temporary failure. */
+    /** An address to listen on does not exist yet, or its name does not resolve. This is EX_TEMPFAIL of sysexits.h. */
     static final int NOT_YET = 75;
 
-    /** Time that a stop may take; what is not forced by then was not acknowledged. */
+    /** The time limit for a shutdown. A write that is not synced by then was never acknowledged. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
@@ -58,10 +69,11 @@ final class Main implements Callable<Integer> {
     @Option(
             names = "--conf",
             paramLabel = "FILE",
-            description = "The node's settings, in YAML; deploy/local/node0.yaml explains them all.")
+            description =
+                    "The node's settings file, in YAML. The sample node0.yaml and docs/configuration.md explain every setting.")
     private String conf;
 
-    @Option(names = "--check", description = "Validate the settings, print them in short and exit.")
+    @Option(names = "--check", description = "Validate the settings, print a summary of them, and exit.")
     private boolean check;
 
     private Main(NodeProcess.Starter starter) {
@@ -81,8 +93,13 @@ final class Main implements Callable<Integer> {
         // The JVM would remember names for 30 s, and a peer that is back under another address would be away as long.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        if (Boolean.getBoolean(DemoCommand.CHILD_PROPERTY)) {
+            Thread watcher = new Thread(Main::exitAtEndOfInput, "tenure-demo-watcher");
+            watcher.setDaemon(true);
+            watcher.start();
+        }
         int code = CommandProcess.run(
-                "node.jar",
+                programName(),
                 REFUSED,
                 args,
                 (out, err, typed) ->
@@ -94,11 +111,28 @@ final class Main implements Callable<Integer> {
         }
     }
 
-    /** The command line for a way to start nodes. */
+    /** The operating system closes the pipe from the demo however the demo ends, even after kill -9. */
+    private static void exitAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            LOG.warn("cannot read the pipe from the demo: {}", e.getMessage());
+        }
+        System.exit(CommandLine.ExitCode.OK);
+    }
+
+    /** The name that begins each error message. */
+    private static String programName() {
+        String typed = System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "node.jar");
+        return typed.substring(typed.lastIndexOf('/') + 1);
+    }
+
+    /** Returns the command line, which starts nodes with the given starter. */
     static CommandLine commandLine(NodeProcess.Starter starter) {
         CommandLine line = new CommandLine(new Main(starter)).setExpandAtFiles(false); // A name is what was typed.
+        line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));
         line.setParameterExceptionHandler(Main::refuseUsage);
-        line.setExecutionExceptionHandler(Main::tell);
+        line.setExecutionExceptionHandler(Main::report);
         return line;
     }
 
@@ -112,7 +146,7 @@ final class Main implements Callable<Integer> {
             new MembersFile(new FileDisk(), settings.nodeFolder(), settings.nodeId())
                     .check(settings.memberIds(), settings.source().fileName());
             PrintWriter out = spec.commandLine().getOut();
-            out.println(conf + " is good");
+            out.println(conf + " is valid");
             out.println(settings.summary());
             out.flush();
             return CommandLine.ExitCode.OK;
@@ -123,7 +157,7 @@ final class Main implements Callable<Integer> {
 
     private void run(Settings settings) throws InterruptedException, RanException {
         logFrom(settings.logLevel());
-        LOG.info("tenure {} starts with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
+        LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
         Rehearsals rehearsals = Rehearsals.begin(settings.toParameters());
         NodeProcess node = start(settings);
         rehearsals.onStarted();
@@ -147,7 +181,7 @@ final class Main implements Callable<Integer> {
         }
     }
 
-    /** Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish; not for ever, as a disk may hang. */
+    /** Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish. The wait is limited, because a disk may hang. */
     private static void stop(NodeProcess node) {
         LOG.info("stopping");
         Thread closing = new Thread(node::close, "tenure-close");
@@ -159,7 +193,9 @@ final class Main implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         if (closing.isAlive()) {
-            LOG.error("not stopped within {} ms: the disk may hang; ending all the same", STOP_MILLIS_MAX);
+            LOG.error(
+                    "the node did not stop within {} ms, perhaps because the disk hangs; exiting anyway",
+                    STOP_MILLIS_MAX);
             Runtime.getRuntime().halt(FAILED);
         }
         LOG.info("stopped");
@@ -182,16 +218,17 @@ final class Main implements Callable<Integer> {
         return REFUSED;
     }
 
-    private static int tell(Exception thrown, CommandLine line, CommandLine.ParseResult result) {
+    private static int report(Exception thrown, CommandLine line, CommandLine.ParseResult result) {
         boolean ran = thrown instanceof RanException;
         Throwable failure = ran ? thrown.getCause() : thrown;
-        boolean meantForPeople = failure instanceof SettingsException
+        boolean isForUsers = failure instanceof SettingsException
+                || failure instanceof DemoException
                 || failure instanceof JournalException
                 || failure instanceof JournalFailure;
-        if (!meantForPeople) {
+        if (!isForUsers) {
             LOG.error("internal error", failure);
         }
-        print(line, meantForPeople ? failure.getMessage() : "internal error: " + failure);
+        print(line, isForUsers ? failure.getMessage() : "internal error: " + failure);
         if (ran) {
             return FAILED;
         }
@@ -200,11 +237,11 @@ final class Main implements Callable<Integer> {
 
     private static void print(CommandLine line, String message) {
         PrintWriter err = line.getErr();
-        err.println("node.jar: " + message);
+        err.println(programName() + ": " + message);
         err.flush();
     }
 
-    /** Says that the node had started before something went wrong. */
+    /** Marks a failure that happened after the node had started. */
     private static final class RanException extends Exception {
         private static final long serialVersionUID = 1;
 

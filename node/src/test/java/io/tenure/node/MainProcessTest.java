@@ -55,7 +55,7 @@ final class MainProcessTest {
                 node verify --data "$folder"
                 """;
         assertThat(said(script))
-                .contains("\u00e9.yaml is good\n")
+                .contains("\u00e9.yaml is valid\n")
                 .contains("\nexit 0\n")
                 .endsWith("node.jar: \u00e9 does not exist\nexit 1\n");
     }

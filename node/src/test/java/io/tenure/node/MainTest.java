@@ -2,7 +2,6 @@ package io.tenure.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.protocol.TenureVersion;
 import io.tenure.disk.FileDisk;
 import io.tenure.folder.Identity;
 import io.tenure.folder.JournalException;
@@ -11,6 +10,7 @@ import io.tenure.journal.JournalFailure;
 import io.tenure.journal.JournalLimits;
 import io.tenure.node.settings.BadSettings;
 import io.tenure.node.settings.Settings;
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -98,7 +98,7 @@ final class MainTest {
         assertThat(ran.code).isZero();
         assertThat(ran.err).isEmpty();
         assertThat(ran.out.lines())
-                .startsWith(conf + " is good", "node 0 of cluster test, members:")
+                .startsWith(conf + " is valid", "node 0 of cluster test, members:")
                 .anyMatch(line -> line.startsWith("profile lan: heartbeat 50 ms, lease 350 ms"));
     }
 

@@ -1,0 +1,56 @@
+# shellcheck shell=sh disable=SC2154,SC2034
+# The part that bin/tenure and bin/kv share. They set $home to the directory above bin/, and then source this file.
+
+me="${0##*/}"
+fail() {
+  printf '%s: %s\n' "$me" "$*" >&2
+  exit 1
+}
+
+# shellcheck source=deploy/lib/jvm-options.sh
+. "$home/lib/jvm-options.sh"
+
+# Sets $jar and $options_file. The launchers run from an unpacked archive, and also from deploy/bin of a built checkout.
+find_files() { # MODULE JAR
+  if [ -f "$home/pom.xml" ]; then
+    jar="${home%/*}/$1/target/$2"
+    options_file="$home/jvm.options"
+    [ -f "$jar" ] || fail "$jar is missing. Build it with: mvn package -DskipTests"
+  else
+    jar="$home/lib/$2"
+    options_file="$home/conf/jvm.options"
+    [ -f "$jar" ] || fail "$jar is missing. Unpack the whole archive, and link to bin/$me instead of copying it."
+  fi
+}
+
+# Sets $java, $java_version, and $java_options to the options that only this version accepts.
+find_java() {
+  if [ -n "${JAVA_HOME:-}" ]; then
+    java="$JAVA_HOME/bin/java"
+    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, but $java does not exist. Set JAVA_HOME to Java 17 or later, or unset it."
+  else
+    java="$(command -v java)" || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
+  fi
+  case "$java" in /*) ;; *) java="$PWD/$java" ;; esac
+  read_java_version
+  java_major="${java_version%%[!0-9]*}"
+  [ -n "$java_major" ] || fail "$java does not run. Tenure needs Java 17 or later. The output of java -version was:
+$("$java" -version 2>&1)"
+  [ "$java_major" -ge 17 ] || fail "$java is Java $java_version, but Tenure needs Java 17 or later. Set JAVA_HOME to select another installation."
+  # Newer versions warn about sun.misc.Unsafe, which Netty and Chronicle use.
+  java_options=""
+  [ "$java_major" -lt 23 ] || java_options=--sun-misc-unsafe-memory-access=allow
+}
+
+# Reading the runtime's release file is much faster than starting a JVM. A wrapper script has no such file.
+read_java_version() {
+  java_version=""
+  release="$(readlink -f "$java" 2> /dev/null)" || release="$java"
+  release="${release%/bin/java}/release"
+  if [ -r "$release" ]; then
+    while IFS='="' read -r name _ value _; do
+      [ "$name" != JAVA_VERSION ] || java_version="$value"
+    done < "$release"
+  fi
+  [ -n "$java_version" ] || java_version="$("$java" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)"
+}
