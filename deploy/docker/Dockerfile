@@ -4,9 +4,13 @@ FROM eclipse-temurin:17-jre
 RUN groupadd --system --gid 10001 tenure \
  && useradd --system --uid 10001 --gid tenure --no-create-home --shell /usr/sbin/nologin tenure \
  && install -d -o tenure -g tenure -m 750 /var/lib/tenure \
- && printf '#!/bin/sh\nexec java -XX:TieredStopAtLevel=1 -Xmx64m -jar /opt/tenure/kv.jar "$@"\n' > /usr/local/bin/kv \
- && chmod 755 /usr/local/bin/kv
-COPY node/target/node.jar client/target/kv.jar /opt/tenure/
+ && ln -s /opt/tenure/bin/tenure /opt/tenure/bin/kv /usr/local/bin/ \
+ && install -d /opt/tenure \
+ && ln -s lib/node.jar lib/kv.jar /opt/tenure/
+# The layout is that of the release archive.
+COPY deploy/bin/ /opt/tenure/bin/
+COPY deploy/lib/ node/target/node.jar client/target/kv.jar /opt/tenure/lib/
+COPY deploy/jvm.options /opt/tenure/conf/
 USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure
@@ -15,8 +19,8 @@ EXPOSE 7100 7200 7280
 # Docker only reports the result; it does not restart an unhealthy container.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["bash", "-c", "if exec 3<> /dev/tcp/127.0.0.1/7280; then printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]; else exec 3<> /dev/tcp/127.0.0.1/7200; fi"]
 STOPSIGNAL SIGTERM
-# Of the container's memory, or the host's if it has no limit: a heap of one size, touched beforehand, in huge pages. More containers
-# share these 40 %, and begin with less, as compose.yaml does it.
-ENV TENURE_JVM="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError -XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10 -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"
-ENTRYPOINT ["sh", "-c", "exec java $TENURE_JVM -jar /opt/tenure/node.jar \"$@\"", "node"]
+# The heap is a share of the container's memory limit, or of the host's memory if there is no limit. Containers that share a host
+# without limits need their number here, as in compose.yaml. TENURE_JAVA_OPTS adds JVM options, and TENURE_JVM replaces them.
+ENV TENURE_NODES_PER_HOST=1
+ENTRYPOINT ["/opt/tenure/bin/tenure"]
 CMD ["--conf", "/etc/tenure/node.yaml"]

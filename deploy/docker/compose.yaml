@@ -12,7 +12,7 @@ services:
       dockerfile: deploy/docker/Dockerfile
     # Three heaps in the memory of one machine.
     environment: &share
-      TENURE_JVM: "-XX:InitialRAMPercentage=3 -XX:MaxRAMPercentage=13 -XX:+ExitOnOutOfMemoryError -XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10 -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"
+      TENURE_NODES_PER_HOST: "3"
     volumes:
       - ./node0.yaml:/etc/tenure/node.yaml:ro
       - data0:/var/lib/tenure

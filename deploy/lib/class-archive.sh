@@ -2,7 +2,7 @@
 # A class data sharing (CDS) archive lets the JVM map the classes of kv instead of loading and verifying them at each start.
 # bin/kv sources this file, and creates the archive on first use in the user's cache directory. kv also works without it.
 
-# Sets $class_archive and succeeds if there is an archive for this Java runtime, jar and options. Creates it if necessary.
+# Sets $class_archive and $archived_jar, and succeeds if there is an archive for this Java runtime, jar and options. Creates it if necessary.
 find_class_archive() {
   case "${XDG_CACHE_HOME:-}" in
     /*) cache="$XDG_CACHE_HOME/tenure" ;;
@@ -12,9 +12,12 @@ find_class_archive() {
   identity="$(stat -L -c '%i %s %Y %Z' "$java" "$jar" 2> /dev/null || stat -L -f '%i %z %m %c' "$java" "$jar" 2> /dev/null)" || return 1
   key="$(printf '%s\n' "$identity" "$java_version" "$jar" "$jvm_options" | cksum)" || return 1
   class_archive="$cache/kv-${key%% *}.jsa"
+  # Java 17 archives no classes from a jar whose path needs escaping in a URL, so such a jar is copied to the cache.
+  archived_jar="$jar"
+  case "$jar" in *[!A-Za-z0-9/._+@-]*) archived_jar="$class_archive.jar" ;; esac
   [ -f "$class_archive" ] || create_class_archive || return 1
   # An archive contains code, so one that belongs to another user is never loaded.
-  [ -O "$class_archive" ] && [ -O "$cache" ]
+  [ -O "$class_archive" ] && [ -O "$cache" ] && [ -f "$archived_jar" ]
 }
 
 create_class_archive() {
@@ -35,13 +38,14 @@ create_class_archive() {
   wait "$!"
 }
 
-# shellcheck disable=SC2086,SC2012 # The options are split into words on purpose, and the file names are plain.
+# shellcheck disable=SC2086,SC2010 # The options are split into words on purpose, and the file names are plain.
 dump_class_archive() {
   cd "$work" || return 1 # The JVM would expand %p in a longer path, and writes crash reports to its working directory.
-  "$java" $jvm_options -XX:DumpLoadedClassList=classes -cp "$jar" io.tenure.cli.TrainingRun || return 1
-  "$java" $jvm_options -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=kv.jsa -cp "$jar" || return 1
+  [ "$archived_jar" = "$jar" ] || { rm -f "$archived_jar" && cp "$jar" "$archived_jar"; } || return 1
+  "$java" $jvm_options -XX:DumpLoadedClassList=classes -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
+  "$java" $jvm_options -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=kv.jsa -cp "$archived_jar" || return 1
   mv -f kv.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
   # Keep a few archives, for users who switch between versions.
-  ls -t | grep '^kv-[0-9]*\.jsa$' | tail -n +4 | while read -r old; do rm -f "$old"; done
+  ls -t | grep '^kv-[0-9]*\.jsa$' | tail -n +4 | while read -r old; do rm -f "$old" "$old.jar"; done
 }

@@ -66,22 +66,6 @@ check_path() { # OPTION PATH
 
 # ---------------------------------------------------------------------------------------------- java
 
-# Every JVM takes options from these variables, too, and one collector only: whether one is asked for there or here.
-# shellcheck disable=SC2120 # commands that are soon done have no options of their users
-asks_for_collector() { # OPTION...
-  local option
-  for option in "$@" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
-    case "$option" in -XX:+Use*GC) return 0 ;; esac
-  done
-  return 1
-}
-
-# Options for the JVM of a command that is soon done, in kv_jvm.
-set_kv_jvm() {
-  kv_jvm=(-XX:TieredStopAtLevel=1 -Xmx64m)
-  asks_for_collector || kv_jvm+=(-XX:+UseSerialGC)
-}
-
 # The major version that this java tells; nothing if it does not run.
 java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1; }
 

@@ -6,6 +6,8 @@ root="$(cd "$here/../.." && pwd)"
 me="up.sh"
 # shellcheck source=deploy/local/common.sh
 . "$here/common.sh"
+# shellcheck source=deploy/lib/jvm-options.sh
+. "$here/../lib/jvm-options.sh"
 
 usage() {
   cat << 'END'
@@ -123,12 +125,10 @@ if outdated "$node_jar" protocol client node || outdated "$kv_jar" protocol clie
   fi
 fi
 
-# Beside the nodes, a machine has something else to do: all of them get what one JVM takes by default.
-tenths=$((250 / nodes))
-read -r -a extra <<< "${JAVA_OPTS:-}" || true
-node_jvm=(-Xms16m "-XX:MaxRAMPercentage=$((tenths / 10)).$((tenths % 10))" -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m ${extra[@]+"${extra[@]}"})
-asks_for_collector ${extra[@]+"${extra[@]}"} || node_jvm+=(-XX:+UseSerialGC)
-set_kv_jvm
+local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" "$nodes"
+read -r -a node_jvm <<< "$jvm_options"
+command_jvm_options "$here/../jvm.options" ""
+read -r -a kv_jvm <<< "$jvm_options"
 # Silences the notice of newer JVMs on sun.misc.Unsafe, which Netty and Chronicle use; older ones refuse the flag.
 quiet=--sun-misc-unsafe-memory-access=allow
 if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
@@ -136,7 +136,7 @@ if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
   kv_jvm+=("$quiet")
 else
   said="$("$java" "${node_jvm[@]}" -version 2>&1)" || fail "$java does not start with the options ${node_jvm[*]}
-  JAVA_OPTS is '${JAVA_OPTS:-}', JAVA_TOOL_OPTIONS '${JAVA_TOOL_OPTIONS:-}', JDK_JAVA_OPTIONS '${JDK_JAVA_OPTIONS:-}'
+  TENURE_JAVA_OPTS is '${TENURE_JAVA_OPTS:-}', JAVA_OPTS '${JAVA_OPTS:-}', JAVA_TOOL_OPTIONS '${JAVA_TOOL_OPTIONS:-}', JDK_JAVA_OPTIONS '${JDK_JAVA_OPTIONS:-}'
 $(printf '%s\n' "$said" | sed 's/^/  it says: /')"
   major="$(java_major "$java")"
   [ "${major:-0}" -ge 17 ] || fail "$java is of version ${major:-unknown}; 17 or newer is needed"

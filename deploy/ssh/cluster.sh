@@ -6,6 +6,8 @@ root="$(cd "$here/../.." && pwd)"
 me="deploy/ssh/cluster.sh"
 # shellcheck source=deploy/ssh/common.sh
 . "$here/common.sh"
+# shellcheck source=deploy/lib/jvm-options.sh
+. "$here/../lib/jvm-options.sh"
 
 usage() {
   cat << 'END'
@@ -54,12 +56,7 @@ cluster_id=tenure
 profile=geo
 bind=""
 settings=""
-# With these G1 has little to copy in a pause, however much a node holds (docs/production-checklist.md).
-short_pauses="-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10"
-# With these the compiler is done in a third of the time, its code is no slower, and loading classes causes no full collection.
-warm_soon="-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:MetaspaceSize=64m"
-# Not every system has huge pages to ask for.
-jvm="-XX:InitialRAMPercentage=40 -XX:MaxRAMPercentage=40 -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError $short_pauses $warm_soon"
+jvm=""
 jvm_given=no
 runner=auto
 dir=tenure
@@ -169,11 +166,9 @@ jvm_of() { # INDEX
   for address in "${addresses[@]}"; do
     [ "$address" != "${addresses[$1]}" ] || count=$((count + 1))
   done
-  if [ "$jvm_given" = yes ] || [ "$count" -eq 1 ]; then
-    printf '%s\n' "$jvm"
-  else
-    printf '%s\n' "-XX:InitialRAMPercentage=$((count > 10 ? 1 : 10 / count)) -XX:MaxRAMPercentage=$((40 / count)) -XX:+ExitOnOutOfMemoryError $short_pauses $warm_soon"
-  fi
+  jvm_options="$jvm"
+  [ "$jvm_given" = yes ] || server_jvm_options "$root/deploy/jvm.options" "" "$count"
+  printf '%s\n' "$jvm_options"
 }
 
 deploy() {
@@ -188,10 +183,10 @@ deploy() {
     staging="$(mktemp -d)"
     scripts="$(mktemp -d)"
     trap 'rm -rf "$staging" "$scripts"' EXIT
-    cp "$here/node.sh" "$root/deploy/local/common.sh" "$scripts"
+    cp "$here/node.sh" "$root"/deploy/{local/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
     cp "$node_jar" "$staging/node.jar.new"
     cp "$kv_jar" "$staging/kv.jar.new"
-    cp "$root/deploy/systemd/tenure@.service" "$staging"
+    cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"
   fi
   local down=() running=() code
   for ((i = 0; i < ${#ids[@]}; i++)); do

@@ -5,6 +5,8 @@ here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="node.sh"
 # shellcheck source=deploy/local/common.sh
 . "$here/common.sh"
+# shellcheck source=deploy/lib/jvm-options.sh
+. "$here/jvm-options.sh"
 # A stop may hand the leadership over first; the node itself gives up after 10 s.
 end_tenths_max=300
 # A node that is still running may be reading much data, or share a busy host.
@@ -140,12 +142,20 @@ refuse_other_cluster() { # ID
   fi
 }
 
+install_file() { # MODE PATH: the path is relative to /opt/tenure
+  as_root cp "$here/${2##*/}" "$opt/$2.new"
+  as_root chmod "$1" "$opt/$2.new"
+  as_root mv -f "$opt/$2.new" "$opt/$2"
+}
+
 install_unit() { # ID
   getent passwd tenure > /dev/null || as_root useradd --system --no-create-home --shell /usr/sbin/nologin tenure
-  as_root mkdir -p "$opt" "$etc" "$(dirname "$unit")"
-  as_root cp "$here/node.jar" "$opt/node.jar.new"
-  as_root chmod 644 "$opt/node.jar.new"
-  as_root mv -f "$opt/node.jar.new" "$opt/node.jar"
+  as_root mkdir -p "$opt"/{bin,lib,conf} "$etc" "$(dirname "$unit")"
+  as_root chmod 755 "$opt" "$opt"/{bin,lib,conf}
+  # The unit expects the layout of the release archive.
+  install_file 755 bin/tenure
+  for file in lib/node.jar lib/launcher.sh lib/jvm-options.sh conf/jvm.options; do install_file 644 "$file"; done
+  as_root ln -sf lib/node.jar "$opt/node.jar" # for java -jar /opt/tenure/node.jar
   for file in "node$1.yaml" "node$1.env"; do
     as_root cp "$here/$file" "$etc/$file"
     as_root chmod 644 "$etc/$file"
@@ -236,6 +246,7 @@ remove_node() { # ID
     if [ -e "$other" ]; then return 0; fi
   done
   rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
+  rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options}
   rmdir "$here/data" "$here" 2> /dev/null || true # stays if somebody else's files are there
 }
 
@@ -252,7 +263,8 @@ shows_caught_up() { # TABLE
 healthy() { # CLUSTER SECONDS healthy|status
   local check=shows_healthy good=yes
   find_java
-  set_kv_jvm
+  command_jvm_options "$here/jvm.options" ""
+  read -r -a kv_jvm <<< "$jvm_options"
   [ -f "$here/kv.jar" ] || fail "no node is installed on $(hostname)"
   [ "$3" = status ] || check=shows_caught_up
   committed=""

@@ -29,8 +29,8 @@ import java.util.List;
  * The commands connect to a responder inside this process, never to a cluster. The exit code is 0 if all of them succeeded.
  */
 final class TrainingRun {
-    static final List<String> COMMANDS =
-            List.of("get key", "set key value", "status", "get key -o json", "scan", "--help");
+    private static final List<String> COMMANDS =
+            List.of("get key", "set key value", "status", "get key -o json", "scan", "health", "--help");
 
     private static final int BYTES_MAX = 4_096;
 
@@ -46,6 +46,7 @@ final class TrainingRun {
      * @param args ignored
      */
     public static void main(String[] args) throws IOException {
+        Startup.configureLibraries();
         int code = Kv.DONE;
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             TrainingRun run = new TrainingRun(server);

@@ -1,7 +1,7 @@
 package io.tenure.demo;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import io.tenure.protocol.HostPort;
 import java.net.ServerSocket;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,7 +50,7 @@ record DemoPorts(int base) {
         for (int node = 0; node < NODES; node++) {
             for (Use use : Use.values()) {
                 try (ServerSocket socket = new ServerSocket()) {
-                    socket.bind(new InetSocketAddress(HOST, port(use, node)));
+                    socket.bind(new HostPort(HOST, port(use, node)).resolve());
                 } catch (IOException e) {
                     throw new DemoException(
                             "cannot listen on " + address(use, node) + ", the " + use.label + " port of node " + node

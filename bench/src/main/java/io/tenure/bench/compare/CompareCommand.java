@@ -34,8 +34,7 @@ import picocli.CommandLine.Spec;
         })
 public final class CompareCommand implements Callable<Integer> {
     /** Of the JVMs of a comparison, unless others are asked for. */
-    public static final String JVM_OPTIONS =
-            "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.ROOM_FOR_CLASSES;
+    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.metaspace();
 
     private static final int STEADY_WINDOW_FACTOR = 3;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);

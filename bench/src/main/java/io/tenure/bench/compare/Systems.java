@@ -91,13 +91,13 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
-        List<String> options = joined(JvmOptions.split(JvmOptions.SHORT_COMPILES), jvmOptions);
+        List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
         ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
         List<String> told = List.of(
                 "default settings, profile lan: forced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
-                "nodes with " + JvmOptions.SHORT_COMPILES + ", as its own scripts start them",
+                "nodes with " + JvmOptions.shortCompiles() + ", as its own scripts start them",
                 "one SDK client; those of M64 share a thread");
         return new Made(
                 new TenureContestant(plan, this::drive),

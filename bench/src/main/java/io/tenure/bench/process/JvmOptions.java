@@ -1,6 +1,13 @@
 package io.tenure.bench.process;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Heap and collector of node processes. */
@@ -11,50 +18,72 @@ public final class JvmOptions {
     /** For those of tests: they end before the second compiler has earned the processor time that it takes. */
     public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-Xmx128m", "-XX:TieredStopAtLevel=1");
 
-    /** With these G1 has little to copy in a pause, however much a node holds. */
-    static final String SHORT_PAUSES =
-            "-XX:G1HeapRegionSize=2m -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=10";
+    private static final String HEAP_MAX = "-XX:MaxRAMPercentage=";
 
-    /** With these the compiler is done in a third of the time, and its code is no slower. */
-    public static final String SHORT_COMPILES = "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120";
-
-    /** With this, loading classes causes no full collection. */
-    public static final String ROOM_FOR_CLASSES = "-XX:MetaspaceSize=64m";
-
-    static final String WARM_SOON = SHORT_COMPILES + " " + ROOM_FOR_CLASSES;
-
-    /** A heap of one size, touched beforehand, in huge pages where there are any; G1 on a single core, too, unless another collector is asked for. */
-    private static final List<String> ALONE = List.of(
-            "-XX:InitialRAMPercentage=40",
-            "-XX:MaxRAMPercentage=40",
-            "-XX:+AlwaysPreTouch",
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "-XX:+UseTransparentHugePages",
-            "-XX:+AlwaysActAsServerClassMachine",
-            "-XX:+ExitOnOutOfMemoryError");
-
-    private static final int INITIAL_PERCENT = 10;
-    private static final int MAX_PERCENT = 40;
+    /** The initial heaps of several nodes on one host, together. deploy/lib/jvm-options.sh has the same rule. */
+    private static final int SHARED_INITIAL_PERCENT = 10;
 
     private JvmOptions() {}
 
     /**
-     * Those of deploy/ssh/cluster.sh, for figures that tell what clients of a deployed cluster see. There a node has a host of its
-     * own; here each gets its part of the memory.
+     * Returns the options of a deployed node from deploy/jvm.options, so that figures show what its clients would see.
      *
-     * @param nodes on this machine
+     * @param nodes how many nodes run on this machine and share its memory
      */
     public static List<String> deployed(int nodes) {
-        List<String> heap = nodes == 1 ? ALONE : sharing(nodes);
-        return Stream.concat(heap.stream(), split(SHORT_PAUSES + " " + WARM_SOON).stream())
+        if (nodes == 1) {
+            return sections("node", "dedicated", "server");
+        }
+        return Stream.concat(
+                        Stream.of("-XX:InitialRAMPercentage=" + Math.max(1, SHARED_INITIAL_PERCENT / nodes)),
+                        sections("node", "server").stream().map(option -> shared(option, nodes)))
                 .toList();
     }
 
-    private static List<String> sharing(int nodes) {
-        return List.of(
-                "-XX:InitialRAMPercentage=" + Math.max(1, INITIAL_PERCENT / nodes),
-                "-XX:MaxRAMPercentage=" + Math.max(1, MAX_PERCENT / nodes),
-                "-XX:+ExitOnOutOfMemoryError");
+    private static String shared(String option, int nodes) {
+        if (!option.startsWith(HEAP_MAX)) {
+            return option;
+        }
+        int tenths = ((int) Double.parseDouble(option.substring(HEAP_MAX.length()))) * 10 / nodes;
+        return HEAP_MAX + tenths / 10 + "." + tenths % 10;
+    }
+
+    /** Returns the options with which every node's JIT compiler finishes sooner. */
+    public static String shortCompiles() {
+        return ofEveryNode("Inline");
+    }
+
+    /** Returns the option with which class loading triggers no garbage collection. */
+    public static String metaspace() {
+        return ofEveryNode("Metaspace");
+    }
+
+    private static String ofEveryNode(String part) {
+        return sections("node").stream().filter(option -> option.contains(part)).collect(Collectors.joining(" "));
+    }
+
+    /** The build copies deploy/jvm.options into bench.jar, which also runs on hosts without a checkout. */
+    private static List<String> sections(String... names) {
+        String text;
+        try (InputStream in = JvmOptions.class.getResourceAsStream("/jvm.options")) {
+            text = new String(
+                    Objects.requireNonNull(in, "the resource jvm.options is missing from the class path")
+                            .readAllBytes(),
+                    StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> options = new ArrayList<>();
+        boolean isWanted = false;
+        for (String line :
+                text.lines().map(each -> each.strip().replaceFirst("\\s.*", "")).toList()) {
+            if (line.startsWith("[")) {
+                isWanted = Stream.of(names).anyMatch(name -> line.equals("[" + name + "]"));
+            } else if (isWanted && line.startsWith("-")) {
+                options.add(line);
+            }
+        }
+        return List.copyOf(options);
     }
 
     /** The options of a command line. */

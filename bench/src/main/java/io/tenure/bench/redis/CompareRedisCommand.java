@@ -64,7 +64,7 @@ public final class CompareRedisCommand implements Callable<Integer> {
     private Path data;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "of Tenure's nodes (${DEFAULT-VALUE})")
-    private String jvmOptions = CompareCommand.JVM_OPTIONS + " " + JvmOptions.SHORT_COMPILES;
+    private String jvmOptions = CompareCommand.JVM_OPTIONS + " " + JvmOptions.shortCompiles();
 
     @Spec
     private CommandSpec spec;

@@ -3,7 +3,6 @@ package io.tenure.bench.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.node.settings.Settings;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,9 +38,9 @@ final class ContainersTest {
                             "./node" + id + ".yaml:/etc/tenure/node.yaml:ro", "data" + id + ":/var/lib/tenure"));
             assertThat(service).as("ports open to everybody").doesNotContainKey("ports");
             assertThat(service.get("image")).isEqualTo("tenure");
-            assertThat(group(service.get("environment")).get("TENURE_JVM"))
+            assertThat(group(service.get("environment")).get("TENURE_NODES_PER_HOST"))
                     .as("the heaps share one machine")
-                    .isEqualTo(String.join(" ", JvmOptions.deployed(services.size())));
+                    .isEqualTo(Integer.toString(services.size()));
             Settings settings = Settings.load(FOLDER.resolve("node" + id + ".yaml"));
             assertThat(settings.nodeId()).isEqualTo(id);
             assertThat(settings.dataDir()).isEqualTo("/var/lib/tenure");
@@ -73,22 +73,44 @@ final class ContainersTest {
     }
 
     @Test
-    void theImageRunsTheJarsAndNotAsRoot() throws Exception {
+    void theImageRunsTheLauncherAndNotAsRoot(@TempDir Path image) throws Exception {
         List<String> lines = Files.readAllLines(FOLDER.resolve("Dockerfile"));
         assertThat(lines)
                 .contains("USER 10001:10001", "VOLUME /var/lib/tenure", "CMD [\"--conf\", \"/etc/tenure/node.yaml\"]")
                 .anyMatch(line -> line.startsWith("HEALTHCHECK ") && line.contains("/dev/tcp/127.0.0.1/7200"))
-                .contains("ENV TENURE_JVM=\"" + String.join(" ", JvmOptions.deployed(1)) + "\"")
-                .contains(
-                        "ENTRYPOINT [\"sh\", \"-c\", \"exec java $TENURE_JVM -jar /opt/tenure/node.jar \\\"$@\\\"\", \"node\"]");
-        String copy = lines.stream()
-                .filter(line -> line.startsWith("COPY "))
-                .findFirst()
-                .orElseThrow();
-        assertThat(copy).isEqualTo("COPY node/target/node.jar client/target/kv.jar /opt/tenure/");
+                .contains("ENV TENURE_NODES_PER_HOST=1", "ENTRYPOINT [\"/opt/tenure/bin/tenure\"]");
+        // Performs the COPY instructions, with empty jars and a java that prints its arguments.
+        List<String> sent = new ArrayList<>(List.of("*"));
+        StringBuilder script = new StringBuilder("set -e\n");
+        for (String line :
+                lines.stream().filter(each -> each.startsWith("COPY ")).toList()) {
+            List<String> words = List.of(line.split(" ", -1));
+            String to = "." + words.get(words.size() - 1);
+            script.append("mkdir -p " + to + "\n");
+            for (String from : words.subList(1, words.size() - 1)) {
+                sent.add("!" + from.replaceFirst("/$", ""));
+                script.append(
+                        from.endsWith(".jar")
+                                ? "touch " + to + Path.of(from).getFileName()
+                                : "cp -R \"$repo\"/" + from + (from.endsWith("/") ? ". " : " ") + to);
+                script.append('\n');
+            }
+        }
+        script.append("mkdir bin; echo 'JAVA_VERSION=\"17\"' > release\n")
+                .append("printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/java\n")
+                .append("JAVA_HOME=$PWD TENURE_NODES_PER_HOST=1 opt/tenure/bin/tenure --conf node.yaml");
+        Shell ran = Shell.run(
+                image,
+                image.resolve("out"),
+                Map.of("repo", Readme.ROOT.toString()),
+                List.of("bash", "-c", script.toString()));
+        assertThat(ran.output())
+                .contains("-XX:+AlwaysPreTouch")
+                .endsWith("/opt/tenure/lib/node.jar --conf node.yaml\n");
         assertThat(Files.readAllLines(FOLDER.resolve("Dockerfile.dockerignore")))
                 .as("what is sent to the builder")
-                .containsExactly("*", "!node/target/node.jar", "!client/target/kv.jar");
+                .startsWith("*")
+                .containsExactlyInAnyOrderElementsOf(sent);
     }
 
     /** Run as they stand but for their ports, against a stand-in for a node. */

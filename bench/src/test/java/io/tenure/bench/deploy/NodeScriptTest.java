@@ -31,9 +31,12 @@ final class NodeScriptTest {
         host.provideSystemd();
         host.provide("systemctl", "exit 1"); // no unit runs, and none starts: the files are all that is looked at
         folder = Files.createDirectories(scratch.resolve("host/home/tenure"));
-        Files.copy(Readme.ROOT.resolve("deploy/ssh/node.sh"), folder.resolve("node.sh"));
-        Files.copy(Readme.ROOT.resolve("deploy/local/common.sh"), folder.resolve("common.sh"));
-        for (String file : List.of("node.jar.new", "kv.jar.new", "jvm_options", "tenure@.service")) {
+        for (String file : List.of("ssh/node.sh", "local/common.sh", "lib/jvm-options.sh", "jvm.options")) {
+            Path original = Readme.ROOT.resolve("deploy").resolve(file);
+            Files.copy(original, folder.resolve(original.getFileName()));
+        }
+        for (String file :
+                List.of("node.jar.new", "kv.jar.new", "jvm_options", "tenure@.service", "tenure", "launcher.sh")) {
             Files.writeString(folder.resolve(file), "");
         }
         Files.writeString(folder.resolve("node0.settings"), "nodeId: 0\nclusterId: test\n");

@@ -32,9 +32,11 @@ final class ShellcheckTest {
                 Stream<Path> bench = Files.list(Readme.ROOT.resolve("bench"))) {
             for (Path file : Stream.concat(deploy, bench)
                     .filter(Files::isRegularFile)
+                    .filter(file -> !file.startsWith(Readme.ROOT.resolve("deploy/target")))
                     .sorted()
                     .toList()) {
-                if (file.toString().endsWith(".sh") || Files.readString(file).startsWith("#!/usr/bin/env bash")) {
+                if (file.toString().matches(".*\\.(sh|bash)")
+                        || Files.readString(file).startsWith("#!")) {
                     command.add(Readme.ROOT.relativize(file).toString());
                 }
             }

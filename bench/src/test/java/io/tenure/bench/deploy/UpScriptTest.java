@@ -50,10 +50,11 @@ final class UpScriptTest {
     @BeforeEach
     void plant() throws Exception {
         tree = scratch.resolve("tenure");
-        for (String script : List.of("up.sh", "down.sh", "common.sh")) {
-            Path copy = tree.resolve("deploy/local").resolve(script);
+        for (String script :
+                List.of("local/up.sh", "local/down.sh", "local/common.sh", "lib/jvm-options.sh", "jvm.options")) {
+            Path copy = tree.resolve("deploy").resolve(script);
             Files.createDirectories(copy.getParent());
-            Files.copy(Readme.ROOT.resolve("deploy/local").resolve(script), copy);
+            Files.copy(Readme.ROOT.resolve("deploy").resolve(script), copy);
         }
         Files.writeString(tree.resolve("pom.xml"), "");
         for (String module : List.of("protocol", "node", "client")) {
