@@ -26,6 +26,7 @@ import picocli.CommandLine.ScopeType;
         versionProvider = Kv.Version.class,
         description = "Reads and writes keys in a Tenure cluster, and shows the cluster's state.",
         synopsisSubcommandLabel = "COMMAND",
+        optionListHeading = "%nOptions:%n",
         commandListHeading = "",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -75,8 +76,10 @@ public final class Kv implements Callable<Integer> {
             names = "--cluster",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,...",
-            description = "Client addresses of the nodes. The default is the environment variable "
-                    + Connection.VARIABLE + ", or " + Connection.LOCAL_ADDRESSES + " if it is not set.")
+            description = {
+                "Client addresses of the nodes. The default is the environment variable " + Connection.VARIABLE + ", or:",
+                Connection.LOCAL_ADDRESSES
+            })
     private String cluster;
 
     @Option(

@@ -53,7 +53,8 @@ final class ReadCommands {
             name = "ttl",
             description = {
                 "Print the remaining TTL of a key in milliseconds.",
-                "It prints -1 if the key never expires, and -2 if the key is absent."
+                "It prints -1 if the key never expires, and -2 if the key is absent. This command triggers the format"
+ + " upgrade if the cluster is still on format 1."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = "  kv ttl session/42")
