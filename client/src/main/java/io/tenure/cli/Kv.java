@@ -77,7 +77,8 @@ public final class Kv implements Callable<Integer> {
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,...",
             description = {
-                "Client addresses of the nodes. The default is the environment variable " + Connection.VARIABLE + ", or:",
+                "Client addresses of the nodes. The default is the environment variable " + Connection.VARIABLE
+                        + ", or:",
                 Connection.LOCAL_ADDRESSES
             })
     private String cluster;

@@ -54,7 +54,7 @@ final class ReadCommands {
             description = {
                 "Print the remaining TTL of a key in milliseconds.",
                 "It prints -1 if the key never expires, and -2 if the key is absent. This command triggers the format"
- + " upgrade if the cluster is still on format 1."
+                        + " upgrade if the cluster is still on format 1."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = "  kv ttl session/42")

@@ -65,6 +65,9 @@ final class CommandLines {
     private String problem(List<String> program, List<String> arguments) throws IOException, InterruptedException {
         String help = "";
         for (String argument : arguments) {
+            if (argument.equals("--")) {
+                break; // The rest is text, or another program's command line.
+            }
             if (help.isEmpty()) {
                 help = help(program, arguments);
             }

@@ -141,7 +141,7 @@ final class ReadmeIT {
 
     @Test
     void everyCommandNamesWhatThereIs() throws Exception {
-        assertThat(Readme.read("docs/commands.md").commands()).hasSizeGreaterThan(10);
+        assertThat(Readme.read("docs/internals/testing.md").commands()).hasSizeGreaterThan(10);
         CommandLines check = new CommandLines(scratch.resolve("help"));
         for (String file : Readme.FILES) {
             for (String command : Readme.read(file).commands()) {
