@@ -152,6 +152,19 @@ final class ScriptingTest {
     }
 
     @Test
+    void anOutageEndsTheCommandWithoutWaitingForTheCluster() throws Exception {
+        Process kv = script("exec $KV lock --ttl 3s k -- sh -c 'echo ready; exec sleep 300'");
+        BufferedReader output = output(kv);
+        assertThat(output.readLine()).isEqualTo("ready");
+        ProcessHandle command = kv.children().findAny().orElseThrow();
+        started.add(command);
+        node.close();
+        // A request of this kv may take 60 s, so only its own clock can end the command sooner.
+        assertThat(command.onExit()).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(output.readLine()).startsWith("kv: the lock 'k' was lost");
+    }
+
+    @Test
     void aClosedPipeEndsAWatchQuietlyButAFullDiskIsAnError() throws Exception {
         client.set("a", "1");
         Process watch = script("exec $KV watch --list 2> errors");
