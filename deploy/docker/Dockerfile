@@ -1,4 +1,4 @@
-# One node of Tenure. Built from the root of the repository, once the jars are there (mvn package -DskipTests):
+# An image for one Tenure node. Build the jars first (mvn package -DskipTests), and then run this in the root of the repository:
 #   docker build -f deploy/docker/Dockerfile -t tenure .
 FROM eclipse-temurin:17-jre
 RUN groupadd --system --gid 10001 tenure \
@@ -15,7 +15,7 @@ USER 10001:10001
 WORKDIR /var/lib/tenure
 VOLUME /var/lib/tenure
 EXPOSE 7100 7200 7280
-# /livez, by bash alone; where the settings have no HTTP port 7280, a connection to that of clients. Nodes without a leader are healthy, too.
+# The check requests /livez with bash alone. Without HTTP on port 7280, it connects to the client port. A node needs no leader to pass.
 # Docker only reports the result; it does not restart an unhealthy container.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=30s --retries=3 CMD ["bash", "-c", "if exec 3<> /dev/tcp/127.0.0.1/7280; then printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]; else exec 3<> /dev/tcp/127.0.0.1/7200; fi"]
 STOPSIGNAL SIGTERM

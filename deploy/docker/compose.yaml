@@ -1,16 +1,16 @@
 # Three nodes on one machine. Build the jars first (mvn package -DskipTests), then
 #   docker compose -f deploy/docker/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/compose.yaml exec node0 kv --cluster node0:7200,node1:7200,node2:7200 status
-# No port is published, as none is encrypted: clients join the network `tenure`, and so does Prometheus, for node0:7280 and the others.
+# No port is published, because traffic is not encrypted. Clients join the network `tenure`, and so does Prometheus, to scrape port 7280.
 
 services:
   node0:
     image: tenure
-    # By one service only: builds of the same image at the same time get into each other's way.
+    # Only one service builds the image, because concurrent builds of the same image conflict.
     build:
       context: ../..
       dockerfile: deploy/docker/Dockerfile
-    # Three heaps in the memory of one machine.
+    # The three heaps share the memory of one machine.
     environment: &share
       TENURE_NODES_PER_HOST: "3"
     volumes:
@@ -25,7 +25,7 @@ services:
       start_period: 30s
       retries: 3
     restart: unless-stopped
-    # The node itself gives up after 10 s.
+    # The node gives up its shutdown after 10 s.
     stop_grace_period: 30s
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]

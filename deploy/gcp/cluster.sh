@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A cluster across regions of Google Cloud; see usage below and README.md. Runs on bash 3.2 and up.
+# Runs a cluster across regions of Google Cloud. See --help and README.md. It runs on bash 3.2 and later.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="deploy/gcp/cluster.sh"
@@ -11,30 +11,30 @@ me="deploy/gcp/cluster.sh"
 usage() {
   cat << 'END'
 usage: deploy/gcp/cluster.sh COMMAND [options]
-  make     makes network, firewall rules, disks and machines, as far as they are not there; writes the inventory
-  deploy   waits for the machines, copies jars and settings, starts the nodes, prints the status table
-  check    prints the status table; exit code 1 if a node does not answer or none leads
+  make     creates the network, firewall rules, disks and machines that do not exist yet, and writes the inventory
+  deploy   waits for the machines, copies the jars and settings, starts the nodes, and prints the status table
+  check    prints the status table; exits with 1 if a node does not respond or there is no leader
   start    starts the nodes
-  stop     stops the nodes; machines and disks stay, and cost
-  delete   deletes everything that make has made, data included; asks first. Can be run again.
+  stop     stops the nodes; the machines and disks remain, and are still billed
+  delete   deletes everything that make created, including all data; asks for confirmation, and is safe to repeat
 
-  --name NAME          begins all names; one per cluster in a project (default: tenure)
-  --project ID         default: the one that gcloud is configured with
+  --name NAME          the prefix of all resource names; each cluster in a project needs its own (default: tenure)
+  --project ID         the project (default: the one that gcloud is configured with)
   --regions SET|LIST   gcp3 (us-east1, europe-west1, asia-northeast1; default), gcp3us (us-east1, us-central1, us-west1),
-                       gcp5 (all of these), or regions with commas between; the machine is in zone b
+                       gcp5 (all of these), or a comma-separated list of regions; each machine is in zone b
   --zones LIST         instead of --regions: a zone for each machine
   --machine-type TYPE  default: n2d-standard-2; not E2 or the fourth generation (N4, C4, ...); for Arm, T2A
-  --disk-type TYPE     of the data disks (default: pd-ssd)
-  --disk-size GB       of the data disks (default: 20)
-  --state DIR          for the inventory, the ssh configuration and its key (default: tenure-gcp, below the current folder)
-  --user NAME          made on the machines, for ssh (default: tenure-admin)
-  --base-port P        node i takes port P+200+i for clients and P+100+i for peers (default: 7000)
-  --profile NAME       timing: lan, geo or assignment (default: geo)
-  --settings FILE      further settings for every node, as in deploy/local/node0.yaml: where the leader belongs, say
-  --jvm OPTIONS        for the nodes' JVMs
-  --wait SECONDS       for machines to get ready, at most (default: 600)
-  --yes                don't ask
-  --dry-run            prints every command and runs none
+  --disk-type TYPE     the type of the data disks (default: pd-ssd)
+  --disk-size GB       the size of the data disks (default: 20)
+  --state DIR          the directory for the inventory, the ssh configuration and its key (default: ./tenure-gcp)
+  --user NAME          the ssh user to create on the machines (default: tenure-admin)
+  --base-port P        node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
+  --profile NAME       the timing profile: lan, geo or assignment (default: geo)
+  --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
+  --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
+  --wait SECONDS       how long to wait for the machines to become ready (default: 600)
+  --yes                do not ask for confirmation
+  --dry-run            print the commands without running them
 END
 }
 
@@ -47,16 +47,16 @@ case "$command" in
     ;;
   *)
     usage >&2
-    fail "say what to do: make, deploy, check, start, stop or delete, not '$command'"
+    fail "the command must be make, deploy, check, start, stop or delete, not '$command'"
     ;;
 esac
 read_options "$@"
 check_options
 state="${state:-tenure-gcp}"
 check_path --state "$state"
-if [ -e "$state" ] && [ ! -d "$state" ]; then fail "$state is no folder"; fi
-# gcloud takes a comma, and ssh a percent sign, for something else.
-case "$here$PWD$state" in *[,%=\"]*) fail "the paths of this script and of the --state folder must be without , % = \"" ;; esac
+if [ -e "$state" ] && [ ! -d "$state" ]; then fail "$state is not a directory"; fi
+# A comma has a special meaning for gcloud, and a percent sign for ssh.
+case "$here$PWD$state" in *[,%=\"]*) fail "the paths of this script and of the --state directory must not contain any of , % = \"" ;; esac
 if [ -f "$state/cluster" ]; then
   recall "$state/cluster"
   check_options
@@ -64,7 +64,7 @@ fi
 
 # ---------------------------------------------------------------------------------------------- gcloud
 
-gc() { # COMMAND...: in this project, without questions
+gc() { # COMMAND...: runs gcloud in this project, without prompts
   run gcloud "$@" "--project=$project" --quiet
 }
 
@@ -76,12 +76,12 @@ find_project() {
     return 0
   fi
   project="$(gcloud config get-value project 2> /dev/null)"
-  case "$project" in '' | '(unset)') fail "which project? give --project ID, or: gcloud config set project ID" ;; esac
+  case "$project" in '' | '(unset)') fail "no project is selected; use --project ID, or run gcloud config set project ID" ;; esac
 }
 
-# Everything of this cluster that exists, a line each. Networks know no labels, so what is in the network is known by it; the
-# rest by its label. Filtered here: a filter of gcloud's that is misread would list, and delete, what is others'.
-list() { # KIND FIELD...: names where the second field is this cluster; fields with commas between
+# Lists this cluster's resources, one per line. Network resources have no labels and are matched by their network; the others by
+# their label. The script filters the list itself, because a misread gcloud filter could list, and so delete, other people's resources.
+list() { # KIND FIELD...: prints the comma-separated fields of resources whose second field is this cluster's name
   local fields lines=""
   fields="$(IFS=, && printf '%s' "${*:2}")"
   local kind
@@ -140,7 +140,7 @@ make() {
     region="${region_list[i]}"
     make_region "$region" "$i"
   done
-  # Nothing else gets in: a network of one's own refuses all that no rule allows.
+  # A custom network refuses all incoming traffic that no rule allows.
   has "$firewalls" "$name-cluster" || gc compute firewall-rules create "$name-cluster" "--network=$name" --direction=INGRESS \
     --action=ALLOW "--rules=tcp:$peers,tcp:$clients" "--source-tags=$name" "--target-tags=$name"
   # The range of Identity-Aware Proxy, which asks for a Google account before it lets ssh through.
@@ -178,26 +178,26 @@ make_region() { # REGION NUMBER
 make_machine() { # ID ZONE
   local own="$name-$1"
   if has "$disks" "$own-data"; then
-    [ "$(field "$disks" "$own-data" 3)" = "$2" ] || fail "disk $own-data is in another zone than $2; delete the cluster first"
+    [ "$(field "$disks" "$own-data" 3)" = "$2" ] || fail "disk $own-data is not in zone $2; delete the cluster first"
   else
     gc compute disks create "$own-data" "--zone=$2" "--type=$disk_type" "--size=${disk_size}GB" "--labels=tenure=$name"
   fi
   if has "$instances" "$own"; then
-    [ "$(field "$instances" "$own" 3)" = "$2" ] || fail "$own is in another zone than $2; delete the cluster first"
+    [ "$(field "$instances" "$own" 3)" = "$2" ] || fail "$own is not in zone $2; delete the cluster first"
     if [ "$new_key" = yes ]; then
       gc compute instances add-metadata "$own" "--zone=$2" "--metadata-from-file=ssh-keys=$state/ssh-keys"
     fi
     if [ "$(field "$instances" "$own" 4)" = TERMINATED ]; then gc compute instances start "$own" "--zone=$2"; fi
     return 0
   fi
-  # TERMINATE: a live migration would stop the monotonic clock while other nodes go on, against what leases assume.
+  # TERMINATE: a live migration would stop the monotonic clock while other nodes keep running, which leases do not allow.
   gc compute instances create "$own" "--zone=$2" "--machine-type=$machine_type" "--subnet=$name-${2%-*}" --no-address \
     "--image-family=$(image_family)" --image-project=debian-cloud --boot-disk-size=10GB --boot-disk-type=pd-balanced \
     "--disk=name=$own-data,device-name=tenure-data,mode=rw,boot=no,auto-delete=no" "--tags=$name" "--labels=tenure=$name" \
     --metadata=enable-oslogin=FALSE,block-project-ssh-keys=TRUE \
     "--metadata-from-file=startup-script=$here/startup.sh,ssh-keys=$state/ssh-keys" \
     --maintenance-policy=TERMINATE --restart-on-failure --no-service-account --no-scopes
-  # One of this name that is gone had another host key.
+  # A deleted machine with this name had another host key.
   if [ "$dry_run" = no ] && [ -f "$state/known_hosts" ]; then ssh-keygen -q -R "$own" -f "$state/known_hosts" > /dev/null 2>&1 || true; fi
 }
 
@@ -235,9 +235,9 @@ write_inventory() {
 
 # ---------------------------------------------------------------------------------------------- deploy, check, start, stop
 
-ready() { # Each machine: disk mounted, JDK installed
+ready() { # waits until each machine has mounted its disk and installed a JDK
   local i answer code deadline=$((SECONDS + wait_seconds)) said="$state/ssh.err"
-  # shellcheck disable=SC2016 # a variable of the other side, which tests set there
+  # shellcheck disable=SC2016 # the remote shell expands this variable, which tests set
   local ask='cat "$TENURE_PREFIX/run/tenure/state"'
   for ((i = 0; i < ${#ids[@]}; i++)); do
     if [ "$dry_run" = yes ]; then
@@ -247,11 +247,11 @@ ready() { # Each machine: disk mounted, JDK installed
     say "waiting for ${destinations[i]}"
     while :; do
       code=0
-      # ssh and the tunnel have their say on standard error, even if all is well.
+      # ssh and the tunnel write to standard error even when they succeed.
       answer="$(on_host "$i" sh -c "$ask" 2> "$said")" || code=$?
       case "$code:$answer" in
         0:ready*) break ;;
-        0:failed*) fail "${destinations[i]} is not ready: $answer; there, sudo journalctl -u google-startup-scripts tells more" ;;
+        0:failed*) fail "${destinations[i]} is not ready: $answer; for details, run sudo journalctl -u google-startup-scripts on that machine" ;;
       esac
       [ "$SECONDS" -lt "$deadline" ] || fail "${destinations[i]} is not ready after $wait_seconds s: $answer$(cat "$said")"
       sleep 2
@@ -263,7 +263,7 @@ ready() { # Each machine: disk mounted, JDK installed
 over_ssh() { # COMMAND
   if [ ! -f "$state/inventory" ]; then
     [ "$dry_run" = yes ] || fail "there is no $state/inventory; run $me make first"
-    # Made up, for the commands to be shown with.
+    # A dry run needs example addresses to show the commands.
     state="$(mktemp -d)"
     trap 'rm -rf "$state"' EXIT
     local i
@@ -286,7 +286,7 @@ over_ssh() { # COMMAND
 # ---------------------------------------------------------------------------------------------- delete
 
 failed=""
-try() { # goes on after a failure, so that as much as possible goes
+try() { # continues after a failure, to delete as much as possible
   gc "$@" || failed="$failed
   $(quoted gcloud "$@")"
 }
@@ -317,7 +317,7 @@ delete() {
       printf '%s\n' "${!kind}" | awk -F, -v kind="$kind" 'NF { printf "  %-10s %s\n", kind, $1 }'
     done
     if [ "$yes" = no ]; then
-      printf 'Delete all of it, data included? Type "yes" to go on: '
+      printf 'Delete these resources, including all data? Type "yes" to continue: '
       read -r answer || true
       [ "$answer" = yes ] || fail "nothing was deleted"
     fi
@@ -328,12 +328,12 @@ delete() {
   each "$routers" delete_router
   each "$subnets" delete_subnet
   each "$networks" delete_network
-  [ -z "$failed" ] || fail "some of it is still there; run delete again. What failed:$failed"
-  [ -n "$all" ] || say "nothing of cluster $name is in project $project"
+  [ -z "$failed" ] || fail "some resources still exist; run delete again. These commands failed:$failed"
+  [ -n "$all" ] || say "project $project has no resources of cluster $name"
   forget_state
 }
 
-assume_all() { # for a dry run: what make would have made
+assume_all() { # for a dry run: lists what make would have created
   local i region own
   networks="$name,$name"
   firewalls="$name-cluster,$name
@@ -360,11 +360,11 @@ forget_state() {
   fi
   [ -d "$state" ] || return 0
   rm -f "$state"/{cluster,inventory,inventory.new,ssh_config,ssh-keys,ssh.err,id,id.pub,known_hosts,known_hosts.old}
-  rmdir "$state" 2> /dev/null || true # stays if somebody else's files are there
+  rmdir "$state" 2> /dev/null || true # the directory stays if it has other files
 }
 
 if [ "$dry_run" = no ]; then
-  command -v gcloud > /dev/null || fail "no gcloud found; install the Google Cloud CLI, then: gcloud auth login"
+  command -v gcloud > /dev/null || fail "gcloud was not found; install the Google Cloud CLI, and then run: gcloud auth login"
 fi
 case "$command" in
   make) make ;;

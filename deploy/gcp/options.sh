@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154
-# Options of deploy/gcp/cluster.sh, and what they mean. Sourced; runs on bash 3.2 and up.
+# Reads and validates the options of deploy/gcp/cluster.sh, which sources this file. It runs on bash 3.2 and later.
 
 name=tenure
 project=""
@@ -17,7 +17,7 @@ jvm=""
 wait_seconds=600
 yes=no
 
-read_options() { # of the command line
+read_options() { # ARGUMENT...
   while [ $# -gt 0 ]; do
     case "$1" in
       --name | --project | --regions | --zones | --machine-type | --disk-type | --disk-size | --state | --user | --base-port \
@@ -71,9 +71,9 @@ matches() { printf '%s\n' "$1" | LC_ALL=C grep -Eqx "$2"; } # VALUE REGEX; of on
 
 check_options() {
   # Names of machines and subnets begin with it and must not be longer than 63 characters.
-  matches "$name" '[a-z]([a-z0-9-]{0,18}[a-z0-9])?' || fail "--name takes up to 20 small letters, digits and dashes, not '$name'"
-  [ -z "$project" ] || matches "$project" '([a-z0-9.-]+:)?[a-z][a-z0-9-]{4,28}[a-z0-9]' || fail "'$project' is no id of a project"
-  matches "$machine_type" '[a-z0-9]+(-[a-z0-9]+)+' || fail "'$machine_type' is no machine type such as n2d-standard-2"
+  matches "$name" '[a-z]([a-z0-9-]{0,18}[a-z0-9])?' || fail "--name must be up to 20 lowercase letters, digits and dashes, not '$name'"
+  [ -z "$project" ] || matches "$project" '([a-z0-9.-]+:)?[a-z][a-z0-9-]{4,28}[a-z0-9]' || fail "'$project' is not a valid project ID"
+  matches "$machine_type" '[a-z0-9]+(-[a-z0-9]+)+' || fail "'$machine_type' is not a machine type such as n2d-standard-2"
   case "$disk_type" in
     pd-standard | pd-balanced | pd-ssd) ;;
     *) fail "--disk-type must be pd-standard, pd-balanced or pd-ssd, not '$disk_type'" ;;
@@ -81,21 +81,21 @@ check_options() {
   number --disk-size "$disk_size" 10 65536
   number --base-port "$base_port" 1024 55000
   number --wait "$wait_seconds" 1 7200
-  matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is no name of a user"
+  matches "$user" '[a-z_][a-z0-9_-]{0,31}' || fail "'$user' is not a valid user name"
   case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-  if was_given --regions && was_given --zones; then fail "give --regions or --zones, not both"; fi
+  if was_given --regions && was_given --zones; then fail "use --regions or --zones, not both"; fi
   set_zones
 }
 
-# Before anything is made: Google would refuse such a machine only once its disk is there.
+# Runs before anything is created, because Google would refuse such a machine only after its disk exists.
 check_machine_type() {
   case "$machine_type" in
     e2-*)
-      fail "machine type $machine_type: E2 machines can't be stopped for maintenance of their host, only migrated, which stops" \
-        "the clock that leases rest on; take another with --machine-type, such as n2d-standard-2"
+      fail "machine type $machine_type: E2 machines cannot be stopped for maintenance of their host, only migrated, which stops" \
+        "the clock that leases depend on; choose another with --machine-type, such as n2d-standard-2"
       ;;
     [a-z]4-* | [a-z]4[a-z]-*) # the fourth generation, which includes the Arm series C4A, N4A and A4X
-      fail "machine type $machine_type takes no persistent disks, on which the data are; take another with --machine-type, such as n2d-standard-2"
+      fail "machine type $machine_type does not support persistent disks, on which the data is stored; choose another with --machine-type, such as n2d-standard-2"
       ;;
   esac
 }
@@ -118,15 +118,15 @@ set_zones() {
   esac
   if [ -n "$zones" ]; then list="$zones"; fi
   IFS=, read -r -a places <<< "$list"
-  [ "${#places[@]}" -gt 0 ] || fail "no region is named"
-  [ "${#places[@]}" -le 9 ] || fail "${#places[@]} machines are more than 9"
+  [ "${#places[@]}" -gt 0 ] || fail "--regions or --zones must name at least one location"
+  [ "${#places[@]}" -le 9 ] || fail "${#places[@]} machines were requested, but the limit is 9"
   zone_list=()
   region_list=()
   for place in "${places[@]}"; do
     if [ -n "$zones" ]; then
-      matches "$place" '[a-z]+-[a-z]+[0-9]+-[a-z]' || fail "'$place' is no zone such as us-east1-b"
+      matches "$place" '[a-z]+-[a-z]+[0-9]+-[a-z]' || fail "'$place' is not a zone such as us-east1-b"
     else
-      matches "$place" '[a-z]+-[a-z]+[0-9]+' || fail "'$place' is no region such as us-east1, and none of gcp3, gcp3us, gcp5"
+      matches "$place" '[a-z]+-[a-z]+[0-9]+' || fail "'$place' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5"
       place="$place-b" # each of the regions above has a zone b
     fi
     zone_list+=("$place")
@@ -134,9 +134,9 @@ set_zones() {
   done
 }
 
-# What `make` was told is remembered for the other commands.
+# The options of `make` are saved for the other commands.
 remembered="name project zones user base_port profile jvm machine_type disk_type disk_size"
-changeable=" profile jvm machine_type disk_type disk_size " # for what is made or started from now on
+changeable=" profile jvm machine_type disk_type disk_size " # a new value applies to what is created or started later
 
 remember() { # FILE
   local key
@@ -151,7 +151,7 @@ recall() { # FILE: an option of the command line must not contradict it
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
     option="--$(printf '%s' "$key" | tr _ -)"
     if was_given "$option" && [ "${!key}" != "$value" ] && [[ "$changeable" != *" $key "* ]]; then
-      fail "$option is $value in $1, not ${!key}; take another folder with --state for another cluster"
+      fail "$option is $value in $1, not ${!key}; for another cluster, choose another directory with --state"
     fi
     if [ "$key" = zones ]; then file_zones="$value"; fi
     if ! was_given "$option" && [ "$key" != zones ]; then printf -v "$key" '%s' "$value"; fi
@@ -159,7 +159,7 @@ recall() { # FILE: an option of the command line must not contradict it
   if was_given --regions; then
     set_zones
     zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
-    [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones; take another folder with --state"
+    [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones; choose another directory with --state"
   fi
   zones="$file_zones"
 }

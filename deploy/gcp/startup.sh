@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Runs as root at each start of a machine (metadata key startup-script): mounts the data disk, installs a JDK, and says so
-# in /run/tenure/state. Nodes are brought by deploy/ssh/cluster.sh and started by systemd.
+# Runs as root at each start of a machine (metadata key startup-script): mounts the data disk, installs a JDK, and records the result
+# in /run/tenure/state. The nodes are installed by deploy/ssh/cluster.sh and started by systemd.
 set -euo pipefail
 
-# Tests put a folder before all paths.
+# Tests set a prefix for all paths.
 prefix="${TENURE_PREFIX:-}"
 state="$prefix/run/tenure/state"
 device="$prefix/dev/disk/by-id/google-tenure-data"
 data="$prefix/var/lib/tenure"
 
-tell() {
+report() {
   mkdir -p "$(dirname "$state")"
   printf '%s\n' "$*" > "$state"
 }
 step="begin"
-trap 'tell "failed at: $step"' ERR
-tell "preparing"
+trap 'report "failed at: $step"' ERR
+report "preparing"
 
 step="waiting for the data disk"
 deadline=$((SECONDS + 60))
@@ -24,7 +24,7 @@ until [ -e "$device" ]; do
   sleep 0.5
 done
 
-# All of it: what is anywhere on the disk may be somebody's data. A disk of 20 GB takes some minutes, once.
+# Reads the whole disk, because any nonzero byte may be someone's data. For 20 GB, this takes a few minutes, once.
 reads_as_zeros() { # FILE
   local other
   other="$(set -o pipefail; dd if="$1" bs=1M status=none | tr -d '\000' | head -c 1 | wc -c)" || return 1
@@ -36,8 +36,8 @@ found=0
 blkid -p "$device" > /dev/null || found=$?
 case "$found" in
   0) ;;
-  2) # It found nothing, or could not read it; that is no reason to write over what may be there.
-    step="making a file system on the data disk: it holds no file system, but is not empty, or can't be read"
+  2) # blkid found no file system or could not read the disk, which may still contain data.
+    step="making a file system on the data disk: it has no file system, but is not empty or cannot be read"
     reads_as_zeros "$device" || false
     step="making a file system on the data disk"
     mkfs.ext4 -q -m 0 -E lazy_itable_init=0,lazy_journal_init=0 "$device"
@@ -46,7 +46,7 @@ case "$found" in
 esac
 
 step="mounting the data disk"
-# In fstab, as the node's unit waits for the mount at the next start; this script may come later.
+# The mount is in fstab because the node's unit waits for it at the next boot, which may be before this script runs.
 mkdir -p "$data" "$prefix/etc"
 touch "$prefix/etc/fstab"
 if ! grep -q " $data " "$prefix/etc/fstab"; then
@@ -58,9 +58,9 @@ mountpoint -q "$data" || mount "$data"
 step="installing a JDK"
 if ! command -v java > /dev/null; then
   export DEBIAN_FRONTEND=noninteractive
-  # The way out (NAT) may come up after the machine, and its own updates may hold the lock.
+  # The NAT gateway may become available after the machine, and automatic updates may hold the package lock.
   apt-get -q -o Acquire::Retries=10 update
   apt-get -q -o Acquire::Retries=10 -o DPkg::Lock::Timeout=300 install -y --no-install-recommends openjdk-17-jdk-headless
 fi
 
-tell "ready"
+report "ready"

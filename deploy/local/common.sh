@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# What up.sh, down.sh and deploy/ssh share. Sourced, here and on the hosts; runs on bash 3.2 and up.
+# Functions for up.sh, down.sh and deploy/ssh. They source this file, locally and on the hosts. It runs on bash 3.2 and later.
 
 say() { printf '%s\n' "$*"; }
 fail() {
@@ -7,16 +7,16 @@ fail() {
   exit 1
 }
 
-# The command line of a process; nothing if there is none (any more).
+# Prints the command line of a process, or nothing if the process does not exist.
 command_of() { # PID
   if [ -r "/proc/$1/cmdline" ]; then
-    { tr '\0' ' ' < "/proc/$1/cmdline"; } 2> /dev/null || true # it may end meanwhile
+    { tr '\0' ' ' < "/proc/$1/cmdline"; } 2> /dev/null || true # it may exit meanwhile
   else
     ps -ww -o args= -p "$1" 2> /dev/null || true
   fi
 }
 
-# Whether a process is the Java process of this node. A pid file may be old, and its number given to somebody else.
+# Whether a process is the Java process of this node. A pid file may be stale, and its PID reused by another process.
 is_node() { # PID ID
   case "$1" in '' | *[!0-9]*) return 1 ;; esac
   case "$(command_of "$1")" in
@@ -25,15 +25,15 @@ is_node() { # PID ID
   return 1
 }
 
-# Ends a node: TERM, and KILL if it has not ended in time. Quiet if it runs no more.
+# Stops a node with SIGTERM, and with SIGKILL if it does not exit in time. Does nothing if the node is not running.
 end_node() { # PID ID
   is_node "$1" "$2" || return 0
   kill -TERM "$1" 2> /dev/null || true
-  kill -CONT "$1" 2> /dev/null || true # if it was paused, it can't end
+  kill -CONT "$1" 2> /dev/null || true # a paused process cannot exit
   waited=0
   while is_node "$1" "$2"; do
     if [ "$waited" -eq "$end_tenths_max" ]; then
-      say "node $2 (pid $1) did not end in $((end_tenths_max / 10)) s; killing it"
+      say "node $2 (pid $1) did not exit within $((end_tenths_max / 10)) s; killing it"
       kill -KILL "$1" 2> /dev/null || true
     fi
     sleep 0.1
@@ -54,19 +54,19 @@ read_small_file() { # FILE [as_root]
   ${2:-} head -c 65536 "$1" 2> /dev/null | LC_ALL=C tr -d '\000'
 }
 
-# Refuses a path that its user meant a shell to expand: it would be a new folder named ~, or ${HOME}, below the current one.
+# Refuses a path that the user expected the shell to expand. It would create a directory named ~ or ${HOME} in the current one.
 check_path() { # OPTION PATH
   # shellcheck disable=SC2088
   case "$2" in
     '~'* | *'${'* | *'$'[A-Za-z_]*)
-      [ -e "$2" ] || fail "$1 $2: no shell has expanded this; write it without quotes, or make the folder first if that is its name"
+      [ -e "$2" ] || fail "$1 $2: the shell did not expand this path. Write it without quotes, or create the directory first if that is really its name."
       ;;
   esac
 }
 
 # ---------------------------------------------------------------------------------------------- java
 
-# The major version that this java tells; nothing if it does not run.
+# Prints the major version of this java, or nothing if it does not run.
 java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1; }
 
 # ---------------------------------------------------------------------------------------------- health
@@ -96,8 +96,8 @@ await_status() { # DEADLINE CHECK KV_COMMAND...: the deadline is a value of $SEC
 
 # ---------------------------------------------------------------------------------------------- members
 
-# What the folder of a node tells of the cluster's members, as: noted or seen, ids, file; with tabs between. A node notes the
-# list itself; older ones have written only which others they met, and one that has no commit, or has forgotten, tells nothing.
+# Prints the members that a node's data directory records, as three tab-separated fields: "noted" or "seen", the IDs, and the file.
+# Older versions record only the peers that they have seen. Nothing is printed for a node that has no commit or has lost its state.
 members_of_folder() { # DIR/logs_node_ID [as_root]
   local text
   text="$(read_small_file "$1/members.txt" "${2:-}" | sed -n 1p || true)"
@@ -116,7 +116,7 @@ committed "[1-9]*) ;; *) return 0 ;; esac
     "$1/metadata.txt"
 }
 
-# Of a host that deploy/ssh reaches. Tests put a folder before all paths that are outside of that of the node.
+# The following functions run on the hosts of deploy/ssh. Tests set a prefix for all paths outside the node's directory.
 prefix="${TENURE_PREFIX:-}"
 as_root() {
   if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi
@@ -124,7 +124,7 @@ as_root() {
 has_systemd() { [ -d "$prefix/run/systemd/system" ] && command -v systemctl > /dev/null; }
 may_be_root() { [ "$(id -u)" -eq 0 ] || sudo -n true 2> /dev/null; }
 
-choose_runner() { # auto|systemd|nohup: which of the two it is here
+choose_runner() { # auto|systemd|nohup: prints the runner for this host
   if [ "$1" != auto ]; then
     printf '%s' "$1"
   elif has_systemd && may_be_root; then
@@ -134,7 +134,7 @@ choose_runner() { # auto|systemd|nohup: which of the two it is here
   fi
 }
 
-members_on_host() { # DIR ID RUNNER: of deploy/ssh/cluster.sh
+members_on_host() { # DIR ID RUNNER: called by deploy/ssh/cluster.sh
   local runner
   runner="$(read_small_file "$1/node$2.runner" || choose_runner "$3")"
   if [ "$runner" = systemd ]; then
@@ -144,11 +144,11 @@ members_on_host() { # DIR ID RUNNER: of deploy/ssh/cluster.sh
   fi
 }
 
-in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # ids, a line each: with spaces between
+in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # reads one ID per line, and prints them on one line
 
-# Refuses members that are others than those of the data, of which the lines of members_of_folder tell on standard input:
-# nodes that hold the data and empty ones would each elect a leader.
-check_members() { # IDS WHERE_THEY_STAND WAY_OUT: the latter with LIST for the old ones, and COUNT for their number
+# Refuses a member list that differs from the one in the data. Standard input has the output of members_of_folder.
+# Otherwise, the nodes with data and the empty nodes could each elect a leader.
+check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the recorded members and COUNT for their number
   local kind ids file noted=no seen="" files=""
   while IFS="$(printf '\t')" read -r kind ids file; do
     case "$kind" in
@@ -167,12 +167,12 @@ check_members() { # IDS WHERE_THEY_STAND WAY_OUT: the latter with LIST for the o
   [ "$ids" = "$1" ] || refuse_members "$@" "$ids" "$files"
 }
 
-refuse_members() { # IDS WHERE_THEY_STAND WAY_OUT OLD_IDS FILES
-  local way_out="${3//LIST/$4}" count
+refuse_members() { # IDS SOURCE ADVICE OLD_IDS FILES
+  local advice="${3//LIST/$4}" count
   count="$(printf '%s\n' "$4" | wc -w)"
-  way_out="${way_out//COUNT/$((count))}"
-  fail "these are not the members that the data belong to; nothing was started
+  advice="${advice//COUNT/$((count))}"
+  fail "the members differ from those that the existing data belongs to. No node was started.
   $2: $1
   $5: $4
-Members can't be changed, their addresses can. Way out: $way_out"
+The members of a cluster cannot be changed, but their addresses can. To recover, use $advice."
 }

@@ -2,14 +2,14 @@
 # Stops the nodes that up.sh started: down.sh [--data DIR]
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-me="down.sh" # who complains
+me="down.sh" # begins each error message
 # shellcheck source=deploy/local/common.sh
 . "$here/common.sh"
 
 usage() {
   cat << 'END'
 usage: down.sh [--data DIR]
-  --data DIR   folder of the cluster (default: assignment, below the current folder)
+  --data DIR   the cluster's data directory (default: ./assignment)
 END
 }
 
@@ -17,7 +17,7 @@ data=assignment
 while [ $# -gt 0 ]; do
   case "$1" in
     --data)
-      [ $# -ge 2 ] || fail "--data needs a folder"
+      [ $# -ge 2 ] || fail "--data needs a directory"
       data="$2"
       shift 2
       ;;
@@ -32,7 +32,7 @@ while [ $# -gt 0 ]; do
   esac
 done
 
-[ -d "$data" ] || fail "no such folder: $data"
+[ -d "$data" ] || fail "the directory $data does not exist"
 
 stopped=0
 for file in "$data"/node_*.pid; do
@@ -48,4 +48,4 @@ for file in "$data"/node_*.pid; do
   fi
   rm -f "$file"
 done
-[ "$stopped" -gt 0 ] || say "nothing of $data is running"
+[ "$stopped" -gt 0 ] || say "no node is running in $data"

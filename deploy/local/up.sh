@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts a cluster on this machine; see usage below. Runs on bash 3.2 and up.
+# Starts a cluster on this machine. Run it with --help for the options. It runs on bash 3.2 and later.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 root="$(cd "$here/../.." && pwd)"
@@ -12,15 +12,15 @@ me="up.sh"
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--wait SECONDS] [--detach]
-  --nodes N       how many nodes, 1 to 9 (default: 3)
-  --data DIR      folder of the cluster (default: assignment, below the current folder)
-  --base-port P   node i takes port P+200+i for clients and P+100+i for peers (default: 7000); and, where they are free,
-                  P+260+i for Redis clients, P+270+i for those of Redis Cluster and P+280+i for HTTP
-  --profile NAME  timing (default: lan)
+  --nodes N       the number of nodes, from 1 to 9 (default: 3)
+  --data DIR      the cluster's data directory (default: ./assignment)
+  --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
+                  uses P+260+N for Redis, P+270+N for Redis Cluster and P+280+N for HTTP
+  --profile NAME  the timing profile (default: lan)
   --wait SECONDS  how long running nodes may take to become healthy before they are stopped (default: 300)
   --detach        leave the nodes running and return; down.sh stops them
-Builds first if a jar is missing or older than its sources. All nodes together take up to a quarter of the machine's memory
-for their heaps; JAVA_OPTS is added to their JVM options: -Xmx1g, say, gives each 1 GiB.
+The script builds the jars first if one is missing or older than its sources. The heaps of all nodes together use up to a quarter
+of the machine's memory (deploy/jvm.options). TENURE_JAVA_OPTS or JAVA_OPTS adds JVM options; for example, -Xmx1g gives each node 1 GiB.
 END
 }
 
@@ -69,20 +69,20 @@ number --nodes "$nodes" 1 9
 number --base-port "$base" 1024 65000
 number --wait "$wait_seconds" 1 86400
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-[ -n "$data" ] || fail "--data must name a folder"
+[ -n "$data" ] || fail "--data must name a directory"
 check_path --data "$data"
-if [ -e "$data" ] && [ ! -d "$data" ]; then fail "--data $data is a file, not a folder"; fi
+if [ -e "$data" ] && [ ! -d "$data" ]; then fail "--data $data is a file, not a directory"; fi
 ids=()
 for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
 
 refuse_other_members() {
   local folder lines=""
   for folder in "$data"/logs_node_*; do
-    case "${folder##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # one that was put aside
+    case "${folder##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # a directory that was renamed
     lines="$lines$(members_of_folder "$folder")
 "
   done
-  check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT; or another folder with --data, for a new cluster" <<< "$lines"
+  check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data" <<< "$lines"
 }
 refuse_other_members
 
@@ -90,12 +90,12 @@ refuse_other_members
 
 java="java"
 if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-command -v "$java" > /dev/null || fail "no java found; a JDK of version 17 or newer is needed"
+command -v "$java" > /dev/null || fail "Java was not found. Install Java 17 or later, and add it to the PATH or set JAVA_HOME."
 
 node_jar="$root/node/target/node.jar"
 kv_jar="$root/client/target/kv.jar"
 
-outdated() { # JAR MODULE...: missing, or older than a source of these modules
+outdated() { # JAR MODULE...: whether it is missing, or older than a source file of these modules
   jar="$1"
   shift
   [ -e "$jar" ] || return 0
@@ -110,7 +110,7 @@ build() {
   say "Building (the first time takes a few minutes) ..."
   begun="$(mktemp)"
   (cd "$root" && mvn -q package -pl client,node -am -Dmaven.test.skip=true -Dmaven.source.skip -Dmaven.javadoc.skip) || fail "the build failed"
-  # Maven leaves a jar as it is if the sources are only newer, not others; they would be newer at the next start, too.
+  # Maven does not rewrite a jar whose sources are newer but unchanged, so the next start would build again.
   touch -r "$begun" "$node_jar" "$kv_jar"
   rm -f "$begun"
 }
@@ -119,9 +119,9 @@ if outdated "$node_jar" protocol client node || outdated "$kv_jar" protocol clie
   if command -v mvn > /dev/null; then
     build
   elif [ -e "$node_jar" ] && [ -e "$kv_jar" ]; then
-    say "There are sources newer than the jars, and no mvn to build them; going on with the jars as they are."
+    say "Some sources are newer than the jars, but mvn was not found. Using the existing jars."
   else
-    fail "no mvn found; Maven 3.8 or newer is needed to build"
+    fail "mvn was not found. The build needs Maven 3.8 or later."
   fi
 fi
 
@@ -129,7 +129,7 @@ local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" 
 read -r -a node_jvm <<< "$jvm_options"
 command_jvm_options "$here/../jvm.options" ""
 read -r -a kv_jvm <<< "$jvm_options"
-# Silences the notice of newer JVMs on sun.misc.Unsafe, which Netty and Chronicle use; older ones refuse the flag.
+# Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. This flag turns the warning off, but older JVMs refuse it.
 quiet=--sun-misc-unsafe-memory-access=allow
 if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
   node_jvm+=("$quiet")
@@ -137,9 +137,9 @@ if "$java" "${node_jvm[@]}" "$quiet" -version > /dev/null 2>&1; then
 else
   said="$("$java" "${node_jvm[@]}" -version 2>&1)" || fail "$java does not start with the options ${node_jvm[*]}
   TENURE_JAVA_OPTS is '${TENURE_JAVA_OPTS:-}', JAVA_OPTS '${JAVA_OPTS:-}', JAVA_TOOL_OPTIONS '${JAVA_TOOL_OPTIONS:-}', JDK_JAVA_OPTIONS '${JDK_JAVA_OPTIONS:-}'
-$(printf '%s\n' "$said" | sed 's/^/  it says: /')"
+$(printf '%s\n' "$said" | sed 's/^/  java: /')"
   major="$(java_major "$java")"
-  [ "${major:-0}" -ge 17 ] || fail "$java is of version ${major:-unknown}; 17 or newer is needed"
+  [ "${major:-0}" -ge 17 ] || fail "$java is Java ${major:-unknown}, but Tenure needs Java 17 or later"
 fi
 
 # ---------------------------------------------------------------------------------------------- settings
@@ -159,7 +159,7 @@ if [ "$nodes $base $profile $data" = "3 7000 lan assignment" ]; then conf_folder
 conf() { # ID
   quoted="$(printf '%s' "$data" | sed 's/[\\"]/\\&/g')"
   cat << END
-# Written by deploy/local/up.sh, which writes it anew. To keep changes of your own, delete this line.
+# Written by deploy/local/up.sh, which overwrites it at each start. To keep your own changes, delete this line.
 nodeId: $1
 clusterId: local
 members:
@@ -170,7 +170,7 @@ http: {port: $((base + 280 + $1)), optional: true}
 END
 }
 
-# A file without the first line is its user's. One that has it may have been changed all the same: then that is kept aside.
+# A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit is lost.
 write_conf() { # ID
   local file="$data/node$1.yaml" new count=1
   new="$(conf "$1")"
@@ -179,7 +179,7 @@ write_conf() { # ID
     if [ "$(read_small_file "$file" | tail -n +2)" = "$(printf '%s\n' "$new" | tail -n +2)" ]; then return 0; fi
     while [ -e "$file.old-$count" ]; do count=$((count + 1)); done
     mv "$file" "$file.old-$count"
-    say "$file was not as this start has it: the old one is $file.old-$count"
+    say "$file differed from the settings for this start; the old file is now $file.old-$count"
   fi
   printf '%s\n' "$new" > "$file"
 }
@@ -189,7 +189,7 @@ write_conf() { # ID
 for file in "$data"/node_*.pid; do
   [ -e "$file" ] || continue
   if is_node "$(read_small_file "$file")" "$(id_of "$file")"; then
-    fail "node $(id_of "$file") of $data is running already; stop it with deploy/local/down.sh --data $(printf %q "$data")"
+    fail "node $(id_of "$file") is already running in $data. Stop it with: deploy/local/down.sh --data $(printf %q "$data")"
   fi
   rm -f "$file"
 done
@@ -199,7 +199,7 @@ taken() { (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
 for id in "${ids[@]}"; do
   for port in $((base + 100 + id)) $((base + 200 + id)); do
     if taken "$port"; then
-      fail "port $port is in use by another program; stop that, or choose other ports with --base-port"
+      fail "port $port is in use by another program. Stop that program, or choose other ports with --base-port."
     fi
   done
 done
@@ -209,7 +209,7 @@ settled=no # whether the nodes are to outlive this script
 
 stop_all() {
   [ "${#pids[@]}" -gt 0 ] || return 0
-  # By the shell's own list: one that has just been started does not look like a node yet.
+  # This uses the shell's job list, because a process that has just started does not look like a node yet.
   for pid in $(jobs -pr); do kill -TERM "$pid" 2> /dev/null || true; done
   for id in "${!pids[@]}"; do
     end_node "${pids[id]}" "$id"
@@ -218,16 +218,16 @@ stop_all() {
   pids=()
 }
 
-last_words() { # ID
+last_lines() { # ID
   printf 'The last lines of %s:\n' "$data/node_$1.out"
   tail -n 10 "$data/node_$1.out" | sed 's/^/  /'
 }
 
-# However this script ends, nothing runs on that its user was not told of.
+# However this script exits, it leaves no node running that it has not reported to the user.
 leave() { # EXIT_CODE
   trap '' INT TERM HUP
   trap - EXIT
-  set +e # what can't be said, to a full disk for instance, is no reason to leave a node
+  set +e # the nodes must stop even if printing fails, for example on a full disk
   if [ "$settled" = no ] && [ "${#pids[@]}" -gt 0 ]; then
     [ "$1" -eq 0 ] || printf '%s: stopping the nodes\n' "$me" >&2
     stop_all
@@ -250,8 +250,8 @@ check_alive() {
   for id in "${ids[@]}"; do
     if ! kill -0 "${pids[id]}" 2> /dev/null; then
       {
-        printf '%s: node %s ended at its start.\n' "$me" "$id"
-        last_words "$id"
+        printf '%s: node %s exited during startup.\n' "$me" "$id"
+        last_lines "$id"
       } >&2
       exit 1
     fi
@@ -263,7 +263,7 @@ is_up() { # TABLE
   shows_healthy "$1"
 }
 
-# Asking takes a JVM; so don't before the ports are open.
+# Each status request starts a JVM, so wait for the ports first.
 deadline=$((SECONDS + 10#$wait_seconds))
 for id in "${ids[@]}"; do
   until taken $((base + 200 + id)); do
@@ -276,14 +276,14 @@ if ! await_status "$deadline" is_up "$java" "${kv_jvm[@]}" -jar "$kv_jar" --clus
   {
     printf '%s: no healthy cluster after %s s. On a busy machine, or with much data, allow more with --wait.\n' "$me" "$wait_seconds"
     say "$table"
-    for id in "${ids[@]}"; do last_words "$id"; done
+    for id in "${ids[@]}"; do last_lines "$id"; done
   } >&2
   exit 1
 fi
 say "$table"
 
-# By what the nodes have said, not by trying ports: one that answers may be another program's, and settings may be their user's own.
-listener() { # SETTING: HOST:PORT of the first node that has it on
+# This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have changed the settings.
+listener() { # SETTING: prints HOST:PORT of the first node that has this listener
   for id in "${ids[@]}"; do
     sed -n "s/.* listens on \([^ ]*\) ($1).*/\1/p" "$data/node_$id.out"
   done | sed -n 1p
@@ -302,13 +302,13 @@ if [ -n "$address" ]; then say "Over HTTP:           curl $address/keys/name1"; 
 
 if [ "$detach" = yes ]; then
   settled=yes
-  say "Running in the background; stop with: deploy/local/down.sh --data $(printf %q "$data")"
+  say "Running in the background. To stop the cluster, run: deploy/local/down.sh --data $(printf %q "$data")"
   exit 0
 fi
 
 # ---------------------------------------------------------------------------------------------- stay
 
-say "Running; Ctrl-C stops it."
+say "The cluster is running. Press Ctrl-C to stop it."
 trap 'say ""; say "Stopping ..."; leave 0' INT TERM HUP
 left="${ids[*]}"
 while [ -n "$left" ]; do
@@ -322,11 +322,11 @@ while [ -n "$left" ]; do
     else
       code=0
       wait "${pids[id]}" || code=$?
-      say "Node $id ended (exit code $code)."
-      last_words "$id"
+      say "Node $id exited with code $code."
+      last_lines "$id"
       rm -f "$data/node_$id.pid"
     fi
   done
   left="$still"
 done
-fail "no node is left"
+fail "all nodes have exited"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a cluster on hosts that are reached by ssh; see usage below. Runs on bash 3.2 and up.
+# Runs a cluster on hosts that you can reach with ssh. Run it with --help for the options. It runs on bash 3.2 and later.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 root="$(cd "$here/../.." && pwd)"
@@ -12,27 +12,27 @@ me="deploy/ssh/cluster.sh"
 usage() {
   cat << 'END'
 usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
-  deploy   copies jars and settings, starts the nodes, waits for a leader. Nodes that run stop one after the other, each
-           only while all others are there and have caught up; to have no such care taken, stop them first
-  check    prints the status table; exit code 1 if a node does not answer or none leads
+  deploy   copies the jars and settings, starts the nodes, and waits for a leader. Running nodes restart one at a time, and
+           only while all other nodes are healthy and have caught up. To restart them all at once, run stop first.
+  check    prints the status table; exits with 1 if a node does not respond or there is no leader
   start    starts all nodes
   stop     stops all nodes
-  remove   stops the nodes and deletes all that is theirs on the hosts, data included; asks first
+  remove   stops the nodes and deletes their files on the hosts, including all data; asks for confirmation
 
-  --inventory FILE   a line a host: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
-  --ssh-config FILE  for ssh (default: the file ssh_config beside the inventory, if there is one)
-  --base-port P      node i takes port P+200+i for clients and P+100+i for peers (default: 7000)
-  --cluster-id NAME  name of the cluster (default: tenure)
-  --profile NAME     timing: lan, geo or assignment (default: geo)
-  --bind ADDRESS     address to listen on, where a host's own is not the one in the inventory; 0.0.0.0 for all
-  --settings FILE    further settings for every node, as in deploy/local/node0.yaml
-  --jvm OPTIONS      for the nodes' JVMs (default: a heap of 40 % of the memory, touched beforehand; the nodes of one host
-                     share that, and begin with less)
-  --runner NAME      auto, systemd or nohup (default: auto: systemd where it runs and root may be had)
-  --dir DIR          folder on the hosts (default: tenure, below the home of the user)
-  --yes              don't ask
-  --dry-run          prints every command and runs none
-The hosts need bash, tar and Java 17 or newer. Ports are not encrypted: keep them inside a private network.
+  --inventory FILE   one line per node: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
+  --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
+  --base-port P      node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
+  --cluster-id NAME  the name of the cluster (default: tenure)
+  --profile NAME     the timing profile: lan, geo or assignment (default: geo)
+  --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
+  --settings FILE    additional settings for every node; see deploy/local/node0.yaml
+  --jvm OPTIONS      JVM options that replace those of deploy/jvm.options (by default, the nodes on a host share a heap
+                     of 40% of its memory)
+  --runner NAME      auto, systemd or nohup (default: auto, which uses systemd on a host that has it and allows root access)
+  --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
+  --yes              do not ask for confirmation
+  --dry-run          print the commands without running them
+The hosts need bash, tar and Java 17 or later. Traffic is not encrypted, so keep all ports on a private network.
 END
 }
 
@@ -45,7 +45,7 @@ case "$command" in
     ;;
   *)
     usage >&2
-    fail "say what to do: deploy, check, start, stop or remove, not '$command'"
+    fail "the command must be deploy, check, start, stop or remove, not '$command'"
     ;;
 esac
 
@@ -104,17 +104,17 @@ done
 
 [ -n "$inventory" ] || fail "--inventory FILE is missing"
 number --base-port "$base_port" 1024 55000
-case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id takes letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
+case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
-case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind takes a host name or an IPv4 address, not '$bind'" ;; esac
+case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
 check_path --settings "$settings"
 [ -z "$settings" ] || check_input_file file "$settings"
-case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm takes options without quotes, not '$jvm'" ;; esac
+case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without quotes or special characters, not '$jvm'" ;; esac
 case "$runner" in auto | systemd | nohup) ;; *) fail "--runner must be auto, systemd or nohup, not '$runner'" ;; esac
-case "$dir" in '' | / | -* | *..* | *[!A-Za-z0-9._/+-]*) fail "--dir must be a plain path of a folder, not '$dir'" ;; esac
+case "$dir" in '' | / | -* | *..* | *[!A-Za-z0-9._/+-]*) fail "--dir must be a directory path without spaces or special characters, not '$dir'" ;; esac
 read_inventory "$inventory"
 for id in "${ids[@]}"; do
-  [ $((base_port + 200 + id)) -le 65535 ] || fail "node $id would take port $((base_port + 200 + id)); ports end at 65535"
+  [ $((base_port + 200 + id)) -le 65535 ] || fail "node $id would use port $((base_port + 200 + id)), but the highest port is 65535"
 done
 further=""
 if [ -n "$settings" ]; then further="$(text_of "$settings")" || exit 1; fi
@@ -122,7 +122,7 @@ set_up_ssh "$inventory" "$ssh_config"
 cluster="$(cluster_addresses "$base_port")"
 seconds_max=90
 
-on_node() { # INDEX ARGUMENTS...: of node.sh there
+on_node() { # INDEX ARGUMENTS...: runs node.sh on that host
   local index="$1"
   shift
   on_host "$index" bash "$dir/node.sh" "$@"
@@ -130,18 +130,18 @@ on_node() { # INDEX ARGUMENTS...: of node.sh there
 
 host() { printf 'node %s (%s, %s)' "${ids[$1]}" "${regions[$1]}" "${destinations[$1]}"; } # INDEX
 
-# As the first host that can be reached sees it.
+# Checks the cluster from the first reachable host.
 check() { # SECONDS healthy|status
   local i code
   for ((i = 0; i < ${#ids[@]}; i++)); do
     code=0
     on_node "$i" "$2" "$cluster" "$1" || code=$?
-    [ "$code" -eq 255 ] || return "$code" # 255: ssh's own, it did not get there
+    [ "$code" -eq 255 ] || return "$code" # ssh exits with 255 if it cannot connect
   done
-  fail "none of the hosts is reached by ssh"
+  fail "none of the hosts is reachable with ssh"
 }
 
-# Looks before anything is copied: bash there is told what to look at by its standard input.
+# Runs before anything is copied, so it sends the script to each host's bash on standard input.
 check_inventory() {
   local i lines="" look seen code
   for ((i = 0; i < ${#ids[@]}; i++)); do
@@ -153,11 +153,11 @@ check_inventory() {
     fi
     code=0
     seen="$( (cat "$root/deploy/local/common.sh" && printf '%s\n' "$look") | "${ssh_words[@]}" "bash -s")" || code=$?
-    [ "$code" -eq 0 ] || [ "$command" = start ] || fail "$(host "$i") is not reached; no node was changed"
+    [ "$code" -eq 0 ] || [ "$command" = start ] || fail "$(host "$i") is unreachable; no node was changed"
     lines="$lines$(printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }')
 "
   done
-  check_members "$(printf '%s\n' "${ids[@]}" | in_order)" "$inventory" "an inventory of LIST, with any addresses" <<< "$lines"
+  check_members "$(printf '%s\n' "${ids[@]}" | in_order)" "$inventory" "an inventory with the members LIST, at any addresses" <<< "$lines"
 }
 
 # Nodes of one host share its memory.
@@ -174,7 +174,7 @@ jvm_of() { # INDEX
 deploy() {
   local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar i
   for jar in "$node_jar" "$kv_jar"; do
-    [ -f "$jar" ] || [ "$dry_run" = yes ] || fail "there is no $jar; build first: mvn package -DskipTests"
+    [ -f "$jar" ] || [ "$dry_run" = yes ] || fail "$jar is missing; build it with: mvn package -DskipTests"
   done
   check_inventory
   staging="the-files-of-each-host"
@@ -190,7 +190,7 @@ deploy() {
   fi
   local down=() running=() code
   for ((i = 0; i < ${#ids[@]}; i++)); do
-    push "$i" "$scripts" "$dir" || fail "$(host "$i") is not reached; no node was changed"
+    push "$i" "$scripts" "$dir" || fail "$(host "$i") is unreachable; no node was changed"
     code=3
     if [ "$dry_run" = no ]; then
       code=0
@@ -199,13 +199,13 @@ deploy() {
     case "$code" in
       0) running+=("$i") ;;
       3) down+=("$i") ;;
-      *) fail "$(host "$i") does not tell whether it runs; no node was changed" ;;
+      *) fail "$(host "$i") did not report whether it is running; no node was changed" ;;
     esac
   done
   for i in ${down[@]+"${down[@]}"}; do deploy_node "$i"; done
   for i in ${running[@]+"${running[@]}"}; do
-    (check "$seconds_max" healthy) || fail "$(host "$i") is not restarted now, as others have to be well first. Way out: stop the" \
-      "one that is in trouble, with \"bash $dir/node.sh stop ID\" on its host, and deploy again"
+    (check "$seconds_max" healthy) || fail "$(host "$i") was not restarted, because all other nodes must be healthy first. To recover, stop the" \
+      "unhealthy node with \"bash $dir/node.sh stop ID\" on its host, and deploy again"
     deploy_node "$i"
   done
   check "$seconds_max" status
@@ -218,7 +218,7 @@ deploy_node() { # INDEX
     rm -f "$staging"/*.settings
     {
       node_settings "$i" "$cluster_id" "$profile" "$base_port" "$bind"
-      printf '%s\n' "$further" # its last line may have had no end
+      printf '%s\n' "$further" # its last line may lack a line break
     } > "$staging/node${ids[i]}.settings"
     jvm_of "$i" > "$staging/jvm_options"
   fi
@@ -226,7 +226,7 @@ deploy_node() { # INDEX
   on_node "$i" deploy "${ids[i]}" "$runner"
 }
 
-on_all() { # COMMAND of node.sh; goes on where one fails
+on_all() { # COMMAND: runs it with node.sh on every host, even if one fails
   local i failed=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
     on_node "$i" "$1" "${ids[i]}" || failed="$failed${failed:+, }$(host "$i")"
@@ -238,7 +238,7 @@ remove() {
   local i failed="" answer=""
   if [ "$yes" = no ] && [ "$dry_run" = no ]; then
     say "This deletes the nodes and all their data on: ${destinations[*]}"
-    printf 'Type "yes" to go on: '
+    printf 'Type "yes" to continue: '
     read -r answer || true
     [ "$answer" = yes ] || fail "nothing was removed"
   fi

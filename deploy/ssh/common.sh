@@ -1,19 +1,19 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# What the scripts that reach several hosts share. Sourced; the caller sets `me`. Runs on bash 3.2 and up.
+# Functions for the scripts that work on several hosts. They set `me` and source this file. It runs on bash 3.2 and later.
 #
-# An inventory names the hosts of a cluster, one node a line:
+# An inventory names the hosts of a cluster, with one line per node:
 #
 #   id region address [ssh-destination [ssh-port]] [priority=N]
 #
-#   id               the node's, 0 to 9999
-#   region           where it is, such as us-east1
+#   id               the node's ID, from 0 to 9999
+#   region           the host's region, such as us-east1
 #   address          host name or IPv4 address at which the other hosts and the clients reach it
 #   ssh-destination  [user@]host, or a name that the ssh configuration knows (default: address)
-#   ssh-port         default: what ssh itself takes
-#   priority         leadership returns to the node with the highest one that is well (default: 0)
+#   ssh-port         the port for ssh (default: the one in the ssh configuration)
+#   priority         leadership returns to the healthy node with the highest priority (default: 0)
 #
-# What follows a # that begins a line or stands after white space is a comment. A file ssh_config in the folder of the
-# inventory is given to ssh (-F), unless another one is named.
+# A # at the start of a line or after white space begins a comment. A file named ssh_config in the directory of the
+# inventory is passed to ssh (-F), unless --ssh-config names another one.
 
 # shellcheck source=deploy/local/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../local/common.sh"
@@ -25,7 +25,7 @@ number() { # NAME VALUE FROM TO
   fi
 }
 
-# A command line as one can type it.
+# Prints a command line, quoted for a shell.
 quoted() {
   local word line=""
   for word in "$@"; do
@@ -51,7 +51,7 @@ check_input_file() { # WHAT FILE
 
 first_bytes() { head -c 3 "$1" | od -An -tx1 | tr -d ' \n'; } # FILE: where a byte-order mark would be
 
-# What a file that people write says, as plain text in UTF-8, however it was saved: by Windows, or by a word processor.
+# Prints a file as plain UTF-8 text, even if it was saved on Windows or by a word processor.
 text_of() { # FILE
   local encoding=""
   case "$(first_bytes "$1")" in
@@ -59,16 +59,16 @@ text_of() { # FILE
       encoding=UTF-16
       command -v iconv > /dev/null || fail "$1 is saved in UTF-16, and there is no iconv to read it; save it in UTF-8"
       ;;
-    *) [ "$(LC_ALL=C tr -d '\000' < "$1" | wc -c)" -eq "$(wc -c < "$1")" ] || fail "$1 has NUL bytes, so it is no text in UTF-8; save it as that" ;;
+    *) [ "$(LC_ALL=C tr -d '\000' < "$1" | wc -c)" -eq "$(wc -c < "$1")" ] || fail "$1 has NUL bytes, so it is not UTF-8 text; save it as UTF-8" ;;
   esac
-  # Byte-order marks, carriage returns and non-breaking spaces, by their bytes: comments may be in another encoding.
+  # Byte-order marks, carriage returns and non-breaking spaces are matched as bytes, because comments may be in another encoding.
   if [ -n "$encoding" ]; then iconv -f "$encoding" -t UTF-8 "$1"; else cat "$1"; fi \
     | LC_ALL=C sed -e $'s/\357\273\277//g' -e $'s/\302\240/ /g' -e $'s/\r$//' | tr '\r' '\n'
 }
 
 # ---------------------------------------------------------------------------------------------- inventory
 
-# Of the hosts, in the order of the file.
+# These arrays describe the hosts, in the order of the file.
 ids=()
 regions=()
 addresses=()
@@ -81,7 +81,7 @@ read_inventory() { # FILE
   check_input_file inventory "$1"
   local text id region address destination port rest priority count=0 lines
   lines="$(text_of "$1")" || exit 1
-  # Before the shell reads lines: a comment in another encoding may hide the end of its line.
+  # Comments are removed before the shell reads lines, because one in another encoding may hide the end of its line.
   lines="$(printf '%s\n' "$lines" | LC_ALL=C sed -e 's/^#.*//' -e 's/[[:space:]]#.*//')"
   while IFS= read -r text; do
     count=$((count + 1))
@@ -93,14 +93,14 @@ read_inventory() { # FILE
     read -r id region address destination port rest <<< "$text" || true
     [ -n "$id" ] || continue
     local at="$1:$count"
-    [ -n "$address" ] || fail "$at: a host takes: id region address [ssh-destination [ssh-port]] [priority=N]"
-    [ -z "$rest" ] || fail "$at: too many words; a host takes: id region address [ssh-destination [ssh-port]] [priority=N]"
+    [ -n "$address" ] || fail "$at: the format is: id region address [ssh-destination [ssh-port]] [priority=N]"
+    [ -z "$rest" ] || fail "$at: too many words; the format is: id region address [ssh-destination [ssh-port]] [priority=N]"
     number "$at: id" "$id" 0 9999
-    case " ${ids[*]-} " in *" $id "*) fail "$at: id $id stands there twice" ;; esac
-    case "$region" in *[!A-Za-z0-9._-]* | -*) fail "$at: '$region' is no name of a region" ;; esac
-    case "$address" in *[!A-Za-z0-9._-]* | -* | .*) fail "$at: '$address' is no host name and no IPv4 address" ;; esac
+    case " ${ids[*]-} " in *" $id "*) fail "$at: id $id appears twice" ;; esac
+    case "$region" in *[!A-Za-z0-9._-]* | -*) fail "$at: '$region' is not a valid region name" ;; esac
+    case "$address" in *[!A-Za-z0-9._-]* | -* | .*) fail "$at: '$address' is not a host name or an IPv4 address" ;; esac
     destination="${destination:-$address}"
-    case "$destination" in *[!A-Za-z0-9._@%+-]* | -*) fail "$at: '$destination' is no [user@]host" ;; esac
+    case "$destination" in *[!A-Za-z0-9._@%+-]* | -*) fail "$at: '$destination' is not of the form [user@]host" ;; esac
     [ -z "$port" ] || number "$at: ssh-port" "$port" 1 65535
     [ -z "$priority" ] || number "$at: priority" "$priority" 0 100
     ids+=("$id")
@@ -117,7 +117,7 @@ read_inventory() { # FILE
 peer_port() { printf '%s' $(($2 + 100 + $1)); } # ID BASE_PORT
 client_port() { printf '%s' $(($2 + 200 + $1)); }
 
-cluster_addresses() { # BASE_PORT: as kv --cluster takes them
+cluster_addresses() { # BASE_PORT: in the form that kv --cluster accepts
   local i list=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
     list="$list${list:+,}${addresses[i]}:$(client_port "${ids[i]}" "$1")"
@@ -125,10 +125,10 @@ cluster_addresses() { # BASE_PORT: as kv --cluster takes them
   printf '%s' "$list"
 }
 
-# The settings of one node, all but dataDir, which is decided on the host.
+# Prints the settings of one node, except for dataDir, which the host decides.
 node_settings() { # INDEX CLUSTER_ID PROFILE BASE_PORT BIND_ADDRESS
   local i
-  printf '# Written by deploy/ssh/cluster.sh, which writes it anew.\n'
+  printf '# Written by deploy/ssh/cluster.sh, which overwrites it at each deployment.\n'
   printf 'nodeId: %s\nclusterId: %s\nmembers:\n' "${ids[$1]}" "$2"
   for ((i = 0; i < ${#ids[@]}; i++)); do
     printf '  - {id: %s, peer: "%s:%s", client: "%s:%s", region: "%s"%s}\n' "${ids[i]}" "${addresses[i]}" \
@@ -143,8 +143,8 @@ node_settings() { # INDEX CLUSTER_ID PROFILE BASE_PORT BIND_ADDRESS
 
 ssh_command=()
 set_up_ssh() { # INVENTORY SSH_CONFIG: the latter may be empty
-  command -v ssh > /dev/null || fail "no ssh found"
-  # Nobody is there to type a password, and a host that has gone must not hold the others up.
+  command -v ssh > /dev/null || fail "ssh was not found; install an ssh client"
+  # The script cannot ask for passwords, and an unreachable host must not delay the others.
   ssh_command=(ssh -o BatchMode=yes -o ConnectTimeout=20 -o ServerAliveInterval=15 -o ServerAliveCountMax=4)
   local config="$2"
   if [ -z "$config" ] && [ -f "$(dirname "$1")/ssh_config" ]; then config="$(dirname "$1")/ssh_config"; fi
@@ -158,27 +158,27 @@ set_up_ssh() { # INVENTORY SSH_CONFIG: the latter may be empty
   fi
 }
 
-ssh_to() { # INDEX: the words of the command that reaches this host, in ssh_words
+ssh_to() { # INDEX: sets ssh_words to the command that connects to this host
   ssh_words=("${ssh_command[@]}")
   [ -z "${ssh_ports[$1]}" ] || ssh_words+=(-p "${ssh_ports[$1]}")
   ssh_words+=("${destinations[$1]}")
 }
 
-on_host() { # INDEX COMMAND...: runs it there, word for word; ssh itself would have the shell there split them again
+on_host() { # INDEX COMMAND...: runs it on that host, quoted so that the remote shell does not split the words again
   ssh_to "$1"
   shift
   run "${ssh_words[@]}" "$(quoted "$@")" < /dev/null
 }
 
-# Puts the files of a folder into one on the host. One connection whatever their number, and only tar on the other side.
-push() { # INDEX FOLDER REMOTE_FOLDER
+# Copies the files of a directory to the host. It uses a single connection, and needs only tar on the host.
+push() { # INDEX DIRECTORY REMOTE_DIRECTORY
   ssh_to "$1"
   local unpack
   unpack="mkdir -p $(quoted "$3") && tar -xf - -C $(quoted "$3")"
   if [ "$dry_run" = yes ]; then
     say "tar -cf - -C $(quoted "$2") . | $(quoted "${ssh_words[@]}" "$unpack")"
   else
-    # The other tar of a Mac would add files of its own.
+    # On macOS, tar would otherwise add metadata files.
     COPYFILE_DISABLE=1 tar -cf - -C "$2" . | "${ssh_words[@]}" "$unpack"
   fi
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# One node on this host. deploy/ssh/cluster.sh copies this to the hosts, beside the jars, and calls it there; see usage.
+# Controls one node on this host. deploy/ssh/cluster.sh copies this script to each host, next to the jars, and runs it there.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 me="node.sh"
@@ -7,22 +7,22 @@ me="node.sh"
 . "$here/common.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/jvm-options.sh"
-# A stop may hand the leadership over first; the node itself gives up after 10 s.
+# A leader transfers its leadership before it exits. The node gives up its shutdown after 10 s.
 end_tenths_max=300
 # A node that is still running may be reading much data, or share a busy host.
 start_seconds_max=300
 
 usage() {
   cat << 'END'
-usage: node.sh deploy ID auto|systemd|nohup   takes the files beside it: settings, jar, unit; starts the node, or anew
+usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
        node.sh start|stop|remove ID
-       node.sh kill ID                        as if it had crashed (kill -9), until it is started again
-       node.sh pause|resume ID                its process stands still, as if its host were gone; it goes on
-       node.sh running ID                     exit code 0 if it runs, 3 if it does not
+       node.sh kill ID                        simulates a crash (kill -9); the node stays down until it is started again
+       node.sh pause|resume ID                pauses the process, which simulates a lost host, or resumes it
+       node.sh running ID                     exits with 0 if the node is running, and with 3 otherwise
        node.sh status CLUSTER SECONDS         waits for all nodes and a leader, and prints the status table
-       node.sh healthy CLUSTER SECONDS        the same without a table, and each node must have caught up, too
-Under systemd (needs root, or sudo without a password) the node is tenure@ID: /opt/tenure, /etc/tenure, /var/lib/tenure.
-Else it is started with nohup, and everything is in the folder of this script.
+       node.sh healthy CLUSTER SECONDS        also waits until every node has caught up, and prints no table
+With systemd, which needs root or passwordless sudo, the node is the unit tenure@ID and uses /opt/tenure, /etc/tenure and /var/lib/tenure.
+Otherwise, it is started with nohup, and all its files are in the directory of this script.
 END
 }
 
@@ -34,17 +34,17 @@ unit="$prefix/etc/systemd/system/tenure@.service"
 find_java() {
   java="java"
   if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-  java="$(command -v "$java")" || fail "no java on $(hostname); a JDK of version 17 or newer is needed"
+  java="$(command -v "$java")" || fail "Java was not found on $(hostname). Install Java 17 or later."
   major="$(java_major "$java")"
-  [ "${major:-0}" -ge 17 ] || fail "$java on $(hostname) is of version ${major:-unknown}; 17 or newer is needed"
+  [ "${major:-0}" -ge 17 ] || fail "$java on $(hostname) is Java ${major:-unknown}, but Tenure needs Java 17 or later"
 }
 
-# Whether a path is there for the unit, which sees no home folders (ProtectHome).
+# Whether the unit can see a path. It cannot see home directories (ProtectHome).
 is_seen_by_unit() { # PATH
   case "$1" in "$prefix"/home/* | "$prefix"/root/* | "$prefix"/run/user/*) return 1 ;; esac
 }
 
-# Another java, if the unit would not see the one of the user who deploys.
+# Looks for another java if the unit cannot see the one of the deploying user.
 find_java_for_unit() {
   local own="$java" real
   for java in "$own" "$prefix"/usr/bin/java "$prefix"/usr/lib/jvm/*/bin/java; do
@@ -55,8 +55,8 @@ find_java_for_unit() {
     major="$(java_major "$java")"
     if [ "${major:-0}" -ge 17 ]; then return 0; fi
   done
-  fail "java on $(hostname) is $own, in a home folder, which a unit of systemd does not see." \
-    "Way out: install a JDK of version 17 or newer for all users, or deploy with --runner nohup"
+  fail "java on $(hostname) is $own, in a home directory, which the systemd unit cannot see." \
+    "To recover, install Java 17 or later for all users, or deploy with --runner nohup"
 }
 
 runner_of() { # ID
@@ -76,9 +76,9 @@ is_running() { # ID
   fi
 }
 
-client_address() { # ID CONF: where this host reaches the node
+client_address() { # ID CONF: prints the address at which this host reaches the node
   address="$(sed -n "s/^  - {id: $1, .*client: \"\([^\"]*\)\".*/\1/p" "$2")"
-  # It may come from a file of the user's, with quotes and a comment.
+  # The setting may come from the user's file, with quotes and a comment.
   bind="$(sed -n 's/^bindAddress:[[:space:]]*//p' "$2" | sed -e 's/[[:space:]]#.*//' -e "s/[\"'[:space:]]//g")"
   case "$bind" in
     '') printf '%s' "$address" ;;
@@ -87,7 +87,7 @@ client_address() { # ID CONF: where this host reaches the node
   esac
 }
 
-last_words() { # ID
+last_lines() { # ID
   if [ "$(runner_of "$1")" = systemd ]; then
     as_root journalctl -u "tenure@$1" -n 15 --no-pager -o cat || true
   else
@@ -118,7 +118,7 @@ install_node() { # ID RUNNER
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
   "$java" -jar "$here/node.jar.new" --conf "$here/node$1.yaml.new" --check > /dev/null
-  # Newer JVMs give notice of what Netty and Chronicle use; older ones refuse the flag that silences it.
+  # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the warning off.
   jvm="$(cat "$here/jvm_options")"
   if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
     jvm="$jvm --sun-misc-unsafe-memory-access=allow"
@@ -132,13 +132,13 @@ install_node() { # ID RUNNER
   printf '%s\n' "$runner" > "$here/node$1.runner"
 }
 
-# Under systemd all clusters share the same paths: one would take the place of the other, and its removal the data of both.
+# With systemd, all clusters use the same paths. One would replace the other, and removing it would delete the data of both.
 refuse_other_cluster() { # ID
   if [ -f "$etc/node$1.yaml" ]; then
     there="$(sed -n 's/^clusterId: //p' "$etc/node$1.yaml")"
     ours="$(sed -n 's/^clusterId: //p' "$here/node$1.settings")"
-    [ "$there" = "$ours" ] || fail "$(hostname) has a node $1 of cluster $there under systemd already," \
-      "and room for one of each id: remove that one first, or deploy with --runner nohup"
+    [ "$there" = "$ours" ] || fail "$(hostname) already runs node $1 of cluster $there with systemd," \
+      "and can run only one node with each ID. Remove that node first, or deploy with --runner nohup"
   fi
 }
 
@@ -168,13 +168,13 @@ install_unit() { # ID
 start_node() { # ID
   is_running "$1" && {
     signal_node "$1" CONT # it may have been paused
-    say "node $1 runs already"
+    say "node $1 is already running"
     return
   }
   if [ "$(runner_of "$1")" = systemd ]; then
-    as_root systemctl reset-failed "tenure@$1" 2> /dev/null || true # unless it has never failed
+    as_root systemctl reset-failed "tenure@$1" 2> /dev/null || true # fails if the unit has never failed
     as_root systemctl enable --now "tenure@$1" || {
-      last_words "$1" >&2
+      last_lines "$1" >&2
       fail "node $1 did not start on $(hostname)"
     }
   else
@@ -187,8 +187,8 @@ start_node() { # ID
   deadline=$((SECONDS + start_seconds_max))
   until (exec 3<> "/dev/tcp/${address%:*}/${address##*:}") 2> /dev/null; do
     is_running "$1" || {
-      last_words "$1" >&2
-      fail "node $1 ended at its start on $(hostname)"
+      last_lines "$1" >&2
+      fail "node $1 exited during startup on $(hostname)"
     }
     [ "$SECONDS" -lt "$deadline" ] || fail "node $1 does not listen on $address, $start_seconds_max s after its start"
     sleep 0.1
@@ -212,7 +212,7 @@ stop_node() { # ID
 }
 
 signal_node() { # ID SIGNAL
-  is_running "$1" || fail "node $1 does not run on $(hostname)"
+  is_running "$1" || fail "node $1 is not running on $(hostname)"
   if [ "$(runner_of "$1")" = systemd ]; then
     as_root systemctl kill --signal="$2" "tenure@$1"
   else
@@ -223,7 +223,7 @@ signal_node() { # ID SIGNAL
 kill_node() { # ID
   signal_node "$1" KILL
   if [ "$(runner_of "$1")" = systemd ]; then
-    as_root systemctl stop "tenure@$1" # else it would start again by itself
+    as_root systemctl stop "tenure@$1" # otherwise systemd would restart it
   fi
 }
 
@@ -241,13 +241,13 @@ remove_node() { # ID
     fi
   fi
   rm -rf "$here/data/logs_node_$1" "$here/node_$1".* "$here/node$1".*
-  # The last node takes the rest along, this script included.
+  # The shared files, including this script, are removed with the last node.
   for other in "$here"/node*.runner; do
     if [ -e "$other" ]; then return 0; fi
   done
   rm -f "$here"/{node,kv}.jar "$here"/{node,kv}.jar.new "$here/jvm_options" "$here/tenure@.service" "$here"/{node,common}.sh
   rm -f "$here"/{tenure,launcher.sh,jvm-options.sh,jvm.options}
-  rmdir "$here/data" "$here" 2> /dev/null || true # stays if somebody else's files are there
+  rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
 
 # Under load the leader is always ahead, so the goal is the highest commit index of the first healthy table.
@@ -270,13 +270,13 @@ healthy() { # CLUSTER SECONDS healthy|status
   committed=""
   await_status $((SECONDS + $2)) "$check" "$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1" || good=no
   if [ "$3" = status ] || [ "$good" = no ]; then say "$table"; fi
-  [ "$good" = yes ] || fail "not every node answers${committed:+ and has caught up}, or none of them leads"
+  [ "$good" = yes ] || fail "not every node responds${committed:+ and has caught up}, or there is no leader"
 }
 
 case "${1:-}:$#" in
   healthy:3 | status:3) healthy "$2" "$3" "$1" ;;
   deploy:3 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
-    case "$2" in '' | *[!0-9]*) fail "'$2' is no node id" ;; esac
+    case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
     case "$1" in start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
       deploy)

@@ -1,7 +1,7 @@
 package io.tenure.demo;
 
-import java.io.IOException;
 import io.tenure.protocol.HostPort;
+import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -106,7 +106,7 @@ final class GcpScriptsTest {
         assertThat(things()).isEmpty();
         assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
         assertThat(good("delete --yes --project p-12345"))
-                .isEqualTo("nothing of cluster tenure is in project p-12345\n");
+                .isEqualTo("project p-12345 has no resources of cluster tenure\n");
     }
 
     @Test
@@ -138,7 +138,7 @@ final class GcpScriptsTest {
         Shell failed = run("delete --yes", "compute instances delete tenure-1");
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.output())
-                .contains("some of it is still there; run delete again")
+                .contains("some resources still exist; run delete again")
                 .contains("\n  gcloud compute instances delete tenure-1 --zone=europe-west1-b\n");
         assertThat(things()).filteredOn(thing -> !thing.contains("other")).isNotEmpty();
         good("delete --yes");
@@ -160,22 +160,22 @@ final class GcpScriptsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fly: say what to do: make, deploy, check, start, stop or delete, not 'fly'",
+                "fly: the command must be make, deploy, check, start, stop or delete, not 'fly'",
                 "make --disk-size: --disk-size needs a value",
                 "make --disk-size 5: --disk-size must be a number from 10 to 65536, not '5'",
-                "make --regions mars: 'mars' is no region such as us-east1, and none of gcp3, gcp3us, gcp5",
-                "make --name X: --name takes up to 20 small letters, digits and dashes, not 'X'",
-                "make --project 1: '1' is no id of a project",
-                "make --regions gcp3 --zones us-east1-b: give --regions or --zones, not both",
+                "make --regions mars: 'mars' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5",
+                "make --name X: --name must be up to 20 lowercase letters, digits and dashes, not 'X'",
+                "make --project 1: '1' is not a valid project ID",
+                "make --regions gcp3 --zones us-east1-b: use --regions or --zones, not both",
                 "make --fast: unknown argument: --fast",
-                "make: which project? give --project ID, or: gcloud config set project ID",
-                "make --project p-12345 --machine-type e2-medium: machine type e2-medium: E2 machines can't be stopped for maintenance"
-                        + " of their host, only migrated, which stops the clock that leases rest on; take another with"
+                "make: no project is selected; use --project ID, or run gcloud config set project ID",
+                "make --project p-12345 --machine-type e2-medium: machine type e2-medium: E2 machines cannot be stopped for maintenance"
+                        + " of their host, only migrated, which stops the clock that leases depend on; choose another with"
                         + " --machine-type, such as n2d-standard-2",
-                "make --project p-12345 --machine-type n4-standard-2: machine type n4-standard-2 takes no persistent disks, on"
-                        + " which the data are; take another with --machine-type, such as n2d-standard-2",
-                "make --project p-12345 --machine-type a4x-highgpu-4g: machine type a4x-highgpu-4g takes no persistent disks, on"
-                        + " which the data are; take another with --machine-type, such as n2d-standard-2",
+                "make --project p-12345 --machine-type n4-standard-2: machine type n4-standard-2 does not support persistent disks, on"
+                        + " which the data is stored; choose another with --machine-type, such as n2d-standard-2",
+                "make --project p-12345 --machine-type a4x-highgpu-4g: machine type a4x-highgpu-4g does not support persistent disks, on"
+                        + " which the data is stored; choose another with --machine-type, such as n2d-standard-2",
                 "make --project p-12345 --machine-type t2a-standard-2: gcloud did not find machine type t2a-standard-2 in"
                         + " us-east1-b; choose --zones from: gcloud compute machine-types list --filter=name=t2a-standard-2",
                 "make --project p-12345 --machine-type f1-micro: machine type f1-micro has 614 MiB of memory; a node and its"

@@ -72,7 +72,7 @@ final class InventoryTest {
         }
         assertThat(settingsOf(text.getBytes(StandardCharsets.UTF_16LE), "C").output())
                 .as("nothing says that it is UTF-16")
-                .contains("inventory has NUL bytes, so it is no text in UTF-8; save it as that");
+                .contains("inventory has NUL bytes, so it is not UTF-8 text; save it as UTF-8");
     }
 
     @ParameterizedTest
@@ -81,7 +81,7 @@ final class InventoryTest {
             value = {
                 "0 us-east1 host priority=high | inventory:1: priority must be a number from 0 to 100, not 'high'",
                 "0 us-east1 host priority=     | inventory:1: priority must be a number from 0 to 100, not 'nothing'",
-                "0 us-east1                    | inventory:1: a host takes: id region address",
+                "0 us-east1                    | inventory:1: the format is: id region address",
                 "0 us-east1 host me@host 22 x  | inventory:1: too many words",
             })
     void whatIsWrongIsSaid(String line, String message) throws Exception {

@@ -48,7 +48,7 @@ final class NodeScriptTest {
         Shell refused = deploy("systemd");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
-                .contains("home/me/jdk/bin/java, in a home folder, which a unit of systemd does not see")
+                .contains("home/me/jdk/bin/java, in a home directory, which the systemd unit cannot see")
                 .contains("or deploy with --runner nohup");
         assertThat(folder.resolve("node0.env")).doesNotExist();
 

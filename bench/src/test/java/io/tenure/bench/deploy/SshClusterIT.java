@@ -59,7 +59,8 @@ final class SshClusterIT {
             assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
             Shell down = hosts.run(command("check"), Map.of());
             assertThat(down.exitCode()).isEqualTo(1);
-            assertThat(down.output()).contains("UNREACHABLE", "node.sh: not every node answers, or none of them leads");
+            assertThat(down.output())
+                    .contains("UNREACHABLE", "node.sh: not every node responds, or there is no leader");
 
             assertThat(hosts.good(command("start"), Map.of()))
                     .contains("LEADER")
@@ -99,7 +100,7 @@ final class SshClusterIT {
         Shell incomplete = hosts.run(command("deploy" + NODE), Map.of());
         assertThat(incomplete.exitCode()).isEqualTo(1);
         assertThat(incomplete.output())
-                .contains("node 1 (region-1, ", " is not reached; no node was changed")
+                .contains("node 1 (region-1, ", " is unreachable; no node was changed")
                 .doesNotContain("started");
     }
 
@@ -128,7 +129,7 @@ final class SshClusterIT {
                     .contains(
                             "\n  inventory: " + asked + "\n",
                             ":" + noted + ": " + old + "\n",
-                            "Way out: an inventory of " + old)
+                            "To recover, use an inventory with the members " + old)
                     .doesNotContain("copying", "node 0");
         }
         assertThat(scratch.resolve("tenure")).isDirectoryNotContaining("glob:**.{sh,jar}");
@@ -147,7 +148,7 @@ final class SshClusterIT {
         Shell refused = hosts.run(command("deploy --runner systemd"), Map.of());
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
-                .contains(" has a node 0 of cluster production under systemd already")
+                .contains(" already runs node 0 of cluster production with systemd")
                 .doesNotContain("started");
         assertThat(hosts.all().get(0).root().resolve("etc/tenure/node0.yaml")).hasContent("clusterId: production");
     }

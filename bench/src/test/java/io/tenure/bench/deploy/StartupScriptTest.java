@@ -70,7 +70,7 @@ final class StartupScriptTest {
             sparse.write(1);
             assertThat(start().exitCode()).isNotZero();
             assertThat(machine.root().resolve("did")).doesNotExist();
-            assertThat(state()).startsWith("failed at: making a file system on the data disk: it holds no file system");
+            assertThat(state()).startsWith("failed at: making a file system on the data disk: it has no file system");
             sparse.seek((long) mib << 20);
             sparse.write(0);
         }

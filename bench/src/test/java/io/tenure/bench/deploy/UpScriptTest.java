@@ -119,7 +119,7 @@ final class UpScriptTest {
         Shell refused = up("--nodes " + asked);
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output())
-                .contains("--nodes " + asked + ": 0", noted + ": 0", "Way out: --nodes " + old + ";")
+                .contains("--nodes " + asked + ": 0", noted + ": 0", "To recover, use --nodes " + old + ",")
                 .doesNotContain(" is in use");
         assertThat(up("--nodes " + old).output())
                 .as("the old list, at new ports")
@@ -138,7 +138,9 @@ final class UpScriptTest {
     void aPathThatNoShellHasExpandedIsRefused(String path) throws Exception {
         Shell refused = up("--data " + path);
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.output()).contains("no shell has expanded this").doesNotContain(" is in use");
+        assertThat(refused.output())
+                .contains("the shell did not expand this path")
+                .doesNotContain(" is in use");
     }
 
     @Test
@@ -150,7 +152,7 @@ final class UpScriptTest {
                 .contains(
                         "does not start with the options",
                         "JAVA_TOOL_OPTIONS '-XX:+UseG1GC -XX:+UseParallelGC'",
-                        "  it says: ")
+                        "  java: ")
                 .doesNotContain(" is in use");
     }
 
@@ -161,9 +163,9 @@ final class UpScriptTest {
         environment.put("JAVA_HOME", scratch.toString());
         Path settings = scratch.resolve("data/node0.yaml");
         assertThat(up("--nodes 1").output())
-                .contains("node 0 ended at its start")
-                .doesNotContain("old one");
-        assertThat(up("--nodes 1").output()).doesNotContain("old one");
+                .contains("node 0 exited during startup")
+                .doesNotContain("old file");
+        assertThat(up("--nodes 1").output()).doesNotContain("old file");
 
         String written = Files.readString(settings);
         assertThat(written)
@@ -171,13 +173,13 @@ final class UpScriptTest {
                         "redis: {port: %d, clusterPort: %d, optional: true}".formatted(basePort + 260, basePort + 270),
                         "http: {port: %d, optional: true}".formatted(basePort + 280));
         Files.writeString(settings, written + "logLevel: debug\n");
-        assertThat(up("--nodes 1").output()).contains("the old one is " + settings + ".old-1");
+        assertThat(up("--nodes 1").output()).contains("the old file is now " + settings + ".old-1");
         assertThat(scratch.resolve("data/node0.yaml.old-1")).content().endsWith("logLevel: debug\n");
         assertThat(settings).hasContent(written);
 
         String own = written.substring(written.indexOf('\n') + 1) + "logLevel: debug\n";
         Files.writeString(settings, own);
-        assertThat(up("--nodes 1").output()).doesNotContain("old one");
+        assertThat(up("--nodes 1").output()).doesNotContain("old file");
         assertThat(settings).hasContent(own);
     }
 
