@@ -6,8 +6,9 @@
 find_class_archive() {
   case "${XDG_CACHE_HOME:-}" in
     /*) cache="$XDG_CACHE_HOME/tenure" ;;
-    *) cache="${HOME:-/nonexistent}/.cache/tenure" ;;
+    *) cache="${HOME:-}/.cache/tenure" ;;
   esac
+  case "$cache" in /.cache/* | [!/]* | *:*) return 1 ;; esac # There is no home directory, or the JVM would split its path.
   # The jars of all builds have the same modification time, so the inode and its change time identify the file.
   identity="$(stat -L -c '%i %s %Y %Z' "$java" "$jar" 2> /dev/null || stat -L -f '%i %z %m %c' "$java" "$jar" 2> /dev/null)" || return 1
   key="$(printf '%s\n' "$identity" "$java_version" "$jar" "$jvm_options" | cksum)" || return 1
@@ -32,6 +33,10 @@ create_class_archive() {
   work="$class_archive.tmp"
   find "$cache" -name 'kv-*.jsa.tmp' -prune -mmin +60 -exec rm -rf {} + 2> /dev/null
   mkdir "$work" 2> /dev/null || return 1
+  if [ -f "$class_archive" ]; then # Another command has just finished it.
+    rmdir "$work"
+    return
+  fi
   if [ -t 2 ]; then printf '%s: preparing for faster starts; this takes a few seconds, once\n' "$me" >&2; fi
   # As a background job, it finishes even if a caller with a short timeout kills this script.
   dump_class_archive < /dev/null > "$work/log" 2>&1 &

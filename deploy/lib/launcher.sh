@@ -19,7 +19,7 @@ find_files() { # MODULE JAR
   else
     jar="$home/lib/$2"
     options_file="$home/conf/jvm.options"
-    [ -f "$jar" ] || fail "$jar is missing. Unpack the whole archive, and link to bin/$me instead of copying it."
+    [ -f "$jar" ] || fail "$jar is missing. Unpack the whole archive again."
   fi
 }
 

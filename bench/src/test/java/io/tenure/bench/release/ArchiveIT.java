@@ -1,0 +1,195 @@
+package io.tenure.bench.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.process.Await;
+import io.tenure.bench.readme.Shell;
+import io.tenure.protocol.TenureVersion;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The contents of the release archive, and its commands with a real Java runtime. */
+final class ArchiveIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    static Path shared;
+
+    private static Path home;
+
+    @TempDir
+    Path scratch;
+
+    @BeforeAll
+    static void unpack() throws Exception {
+        home = Files.createDirectory(shared.resolve("my programs")).resolve(ReleaseArchive.NAME);
+        List<String> tar = List.of("tar", "-xzf", ReleaseArchive.file().toString());
+        assertThat(Shell.run(home.getParent(), shared.resolve("out"), tar)).isEqualTo(new Shell(0, ""));
+        Path bin = Files.createDirectory(shared.resolve("bin"));
+        for (String program : List.of("tenure", "kv")) {
+            Files.createSymbolicLink(bin.resolve(program), bin.relativize(home.resolve("bin/" + program)));
+        }
+    }
+
+    @Test
+    void itHasWhatTheManualLists() throws Exception {
+        String sdk = "sdk/client-" + TenureVersion.current();
+        assertThat(List.of(
+                        "conf/node0.yaml",
+                        "conf/jvm.options",
+                        "systemd/tenure@.service",
+                        "systemd/tenure-livez@.timer",
+                        "monitoring/alerts.yaml",
+                        "monitoring/dashboard.json",
+                        "licenses/LICENSE",
+                        "docs/getting-started.md",
+                        sdk + ".jar",
+                        sdk + "-sources.jar",
+                        sdk + "-javadoc.jar"))
+                .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
+        assertThat(home.resolve("systemd/tenure@.service")).content().contains(" /opt/tenure/bin/tenure --conf ");
+    }
+
+    @Test
+    void everyBundledLibraryHasItsLicense() throws Exception {
+        List<String[]> rows = Files.readAllLines(home.resolve("licenses/THIRD-PARTY.txt")).stream()
+                .filter(line -> line.contains("  https://"))
+                .map(line -> line.split(" {2,}", -1))
+                .toList();
+        assertThat(rows)
+                .allSatisfy(
+                        row -> assertThat(home.resolve("licenses/" + row[3])).isNotEmptyFile());
+        for (String jar : List.of("lib/node.jar", "lib/kv.jar")) {
+            try (ZipFile zip = new ZipFile(home.resolve(jar).toFile())) {
+                assertThat(zip.stream()
+                                .map(ZipEntry::getName)
+                                .filter(name -> name.endsWith(".class"))
+                                .map(name -> name.replaceFirst("^META-INF/versions/\\d+/", "")
+                                        .replace('/', '.'))
+                                .filter(name -> !name.startsWith("io.tenure."))
+                                .filter(name -> rows.stream().noneMatch(row -> name.startsWith(row[1] + "."))))
+                        .as("classes in %s that licenses/THIRD-PARTY.txt does not cover", jar)
+                        .isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void usageAndErrorsNameTheCommandAsItWasTyped() throws Exception {
+        assertThat(run("tenure verify --help").output()).startsWith("Usage: tenure verify ");
+        assertThat(run("\"$home/bin/tenure\" demo --restart 3"))
+                .isEqualTo(new Shell(1, "tenure: --restart must be 0, 1 or 2, not 3; see --help\n"));
+    }
+
+    @Test
+    void completionOffersCommandsAndOptions() throws Exception {
+        String script = """
+                . "$home/completion/tenure.bash"
+                try() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _tenure_complete; echo "${COMPREPLY[*]}"; }
+                try tenure d; try kv de; try kv --timeout 1s get --req
+                """;
+        assertThat(run(script)).isEqualTo(new Shell(0, "demo\ndelete delete-prefix\n--require\n"));
+    }
+
+    @Test
+    void kvLoadsItsClassesFromTheArchiveAndSurvivesItsCorruption() throws Exception {
+        String script = """
+                export XDG_CACHE_HOME="$PWD/cache" TENURE_KV_JAVA_OPTS="-Xlog:class+load:file=$PWD/loaded"
+                kv --version
+                grep -E ' (io.tenure.cli.Kv|picocli.CommandLine) ' loaded | grep -c 'shared objects file'
+                chmod u+w cache/tenure/*.jsa
+                dd if=/dev/zero of="$(ls cache/tenure/*.jsa)" bs=65536 seek=16 count=64 conv=notrunc 2> /dev/null
+                kv --version
+                """;
+        String version = "tenure " + TenureVersion.current() + "\n";
+        assertThat(run(script)).isEqualTo(new Shell(0, version + "2\n" + version));
+    }
+
+    @Test
+    void theDemoNamesAPortThatIsInUseAndCreatesNothing() throws Exception {
+        try (ServerSocket taken = listenInRange()) {
+            Shell refused = run("tenure demo --base-port " + (taken.getLocalPort() - 100));
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.output())
+                    .startsWith(
+                            "tenure: cannot listen on 127.0.0.1:" + taken.getLocalPort() + ", the peer port of node 0")
+                    .contains("--base-port")
+                    .hasLineCount(1);
+        }
+        assertThat(scratch.resolve("tenure-demo")).doesNotExist();
+    }
+
+    @Test
+    void theNodesExitWhenTheDemoIsKilled() throws Exception {
+        Process demo = startDemoOnFreePorts();
+        List<ProcessHandle> nodes = demo.descendants().toList();
+        try {
+            assertThat(nodes).hasSize(3);
+            assertThat(run("tenure demo").output()).startsWith("tenure: a demo is already running in ");
+            demo.destroyForcibly().waitFor();
+            // An orphan may remain a zombie in a container, and a zombie has no command line.
+            Await.await(
+                    PATIENCE,
+                    () -> nodes.stream().allMatch(node -> node.info().command().isEmpty()) ? true : null,
+                    () -> "nodes are still running");
+            assertThat(run("tenure demo --restart 0").output()).startsWith("tenure: no demo is running in ");
+        } finally {
+            demo.destroyForcibly();
+            nodes.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** Returns once all nodes have been launched. A demo that finds one of its ports in use exits, and another range is tried. */
+    private Process startDemoOnFreePorts() throws Exception {
+        for (int base = 29_000; base < 32_000; base += 300) {
+            ProcessBuilder builder = new ProcessBuilder(
+                            shared.resolve("bin/tenure").toString(), "demo", "--base-port", Integer.toString(base))
+                    .directory(scratch.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(scratch.resolve("demo.out").toFile());
+            builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            Process demo = builder.start();
+            Path lastPid = scratch.resolve("tenure-demo/node_2.pid");
+            Await.await(
+                    PATIENCE, () -> (!demo.isAlive() || Files.exists(lastPid)) ? true : null, () -> "no node started");
+            if (!demo.waitFor(0, TimeUnit.SECONDS)) {
+                return demo;
+            }
+            assertThat(scratch.resolve("demo.out")).content().contains("cannot listen on");
+        }
+        throw new IllegalStateException("no free ports");
+    }
+
+    private static ServerSocket listenInRange() throws Exception {
+        while (true) {
+            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+            if (socket.getLocalPort() < 65_000) {
+                return socket;
+            }
+            socket.close();
+        }
+    }
+
+    /** The cache directory cannot be created, because its parent is a file. kv must work without it. */
+    private Shell run(String script) throws Exception {
+        return Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of(
+                        "PATH", shared.resolve("bin").toString(),
+                        "home", home.toString(),
+                        "XDG_CACHE_HOME", scratch.resolve("out/cache").toString()),
+                List.of("bash", "-c", script));
+    }
+}

@@ -1,0 +1,139 @@
+package io.tenure.bench.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The decisions of bin/tenure and bin/kv, with a stand-in for java that prints its arguments and counts its class data dumps. */
+final class LauncherTest {
+    private static final String JAVA = """
+            #!/bin/sh
+            case "$*" in
+              -version) echo "openjdk version \\"$version\\"" >&2 ;;
+              *TrainingRun) ;;
+              *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && echo > kv.jsa ;;
+              *environment) echo "$home $key $name" ;;
+              *) printf '<%s>' "$@"; echo ;;
+            esac
+            """;
+
+    @TempDir
+    Path scratch;
+
+    @BeforeEach
+    void install() throws Exception {
+        Files.writeString(Files.createDirectories(scratch.resolve("jdk/bin")).resolve("java"), JAVA);
+        assertThat(run("""
+                chmod +x jdk/bin/java; touch jdk/dumps
+                mkdir -p app/conf; cp -R "$repo/deploy/bin" "$repo/deploy/lib" app; cp "$repo/deploy/jvm.options" app/conf
+                touch app/lib/node.jar app/lib/kv.jar
+                """)).isEqualTo(new Shell(0, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "version=11.0.2 app/bin/tenure | is Java 11.0.2, but Tenure needs Java 17 or later",
+                "version=1.8.0_392 app/bin/kv | is Java 1.8.0_392, but Tenure needs Java 17 or later",
+                "version= app/bin/kv | does not run. Tenure needs Java 17 or later",
+                "JAVA_HOME=nowhere app/bin/kv | kv: JAVA_HOME is nowhere, but nowhere/bin/java does not exist",
+                "mkdir few; ln -s $(command -v dirname) few; JAVA_HOME= PATH=$PWD/few app/bin/tenure | tenure: Java was not found",
+                "cp app/bin/kv jdk; jdk/kv | Link to bin/kv in the unpacked archive instead of copying it",
+                "rm app/lib/kv.jar; app/bin/kv | lib/kv.jar is missing",
+                "rm app/conf/jvm.options; app/bin/tenure | cannot read the JVM options in",
+                "TENURE_NODES_PER_HOST=0 app/bin/tenure | TENURE_NODES_PER_HOST must be a number from 1 to 99, not '0'"
+            })
+    void aProblemIsNamed(String script, String message) throws Exception {
+        Shell refused = run(script);
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.output()).contains(message);
+    }
+
+    @Test
+    void argumentsArriveUnchangedThroughLinks() throws Exception {
+        assertThat(run("mkdir a b; ln -s ../app/bin/kv a/kv; ln -s \"$PWD/a/kv\" b/other; b/other set '*' '' 'x y'")
+                        .output())
+                .endsWith("><set><*><><x y>\n");
+    }
+
+    @Test
+    void theEnvironmentArrivesUnchanged() throws Exception {
+        assertThat(run("home=a key=b name=c app/bin/kv environment")).isEqualTo(new Shell(0, "a b c\n"));
+    }
+
+    @Test
+    void variablesAddOrReplaceOptions() throws Exception {
+        assertThat(run("TENURE_JAVA_OPTS='-Xms1g -Xmx1g' app/bin/tenure").output())
+                .contains("<-XX:+ExitOnOutOfMemoryError>", "<-Xms1g><-Xmx1g><-Dtenure.command=app/bin/tenure>");
+        assertThat(run("TENURE_JVM=-Xmx1g TENURE_JAVA_OPTS=-Dx app/bin/tenure").output())
+                .startsWith("<-Xmx1g><-Dx><-Dtenure.command");
+        assertThat(run("TENURE_JAVA_OPTS=-Xms4g TENURE_KV_JAVA_OPTS=-Dx app/bin/kv")
+                        .output())
+                .contains("<-Dx>")
+                .doesNotContain("-Xms4g");
+        assertThat(run("version=25 app/bin/tenure").output()).contains("<--sun-misc-unsafe-memory-access=allow>");
+    }
+
+    @Test
+    void concurrentStartsCreateOneArchive() throws Exception {
+        assertThat(run("for i in 1 2 3 4 5 6; do app/bin/kv get > out$i & done; wait; cat out?")
+                        .output())
+                .hasLineCount(6);
+        assertThat(run("app/bin/kv get").output()).contains("<-XX:SharedArchiveFile=");
+        assertThat(dumps()).isOne();
+    }
+
+    @Test
+    void aNewJarOrRuntimeGetsANewArchiveAndOldOnesAreRemoved() throws Exception {
+        // The new jar has the size and the modification time of the old one, as two builds can.
+        run("""
+                app/bin/kv; app/bin/kv
+                cp -p app/lib/kv.jar new.jar; mv new.jar app/lib/kv.jar; app/bin/kv
+                version=21 app/bin/kv; version=25 app/bin/kv
+                """);
+        assertThat(dumps()).isEqualTo(4);
+        assertThat(run("ls .cache/tenure | grep 'jsa$'").output()).hasLineCount(3);
+    }
+
+    @Test
+    void kvRunsQuietlyIfItCannotCreateAnArchive() throws Exception {
+        for (String script : List.of(
+                "dump_fails=yes app/bin/kv get",
+                "app/bin/kv get",
+                "HOME=$PWD/jdk/dumps app/bin/kv get",
+                "unset HOME; app/bin/kv get")) {
+            Shell ran = run(script);
+            assertThat(ran.exitCode()).as(script).isZero();
+            assertThat(ran.output()).hasLineCount(1).endsWith("<get>\n").doesNotContain("SharedArchiveFile");
+        }
+        assertThat(dumps()).as("a failed attempt is not repeated at once").isOne();
+    }
+
+    private int dumps() throws Exception {
+        return Files.readAllLines(scratch.resolve("jdk/dumps")).size();
+    }
+
+    private Shell run(String script) throws Exception {
+        return Shell.run(
+                scratch,
+                scratch.resolve("printed"),
+                Map.of(
+                        "repo", Readme.ROOT.toString(),
+                        "JAVA_HOME", scratch.resolve("jdk").toString(),
+                        "HOME", scratch.toString(),
+                        "XDG_CACHE_HOME", "",
+                        "version", "17.0.1"),
+                List.of("bash", "-c", script));
+    }
+}
