@@ -52,7 +52,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The p99 round-trip time from {{ $labels.instance }} to node {{ $labels.To }} is {{ $value | humanizeDuration }}."
-          description: "The network between the two nodes is slow, or one of them pauses. Check tenure_clock_pause_seconds on both."
+          description: "The network between the two nodes is slow, or one of them pauses. Check tenure_clock_pause_seconds_bucket on both."
 
       - alert: TenureHighFsyncDurations
         expr: histogram_quantile(0.99, rate(tenure_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.256
