@@ -202,14 +202,14 @@ make_machine() { # ID ZONE
 }
 
 write_inventory() {
-  local i own address folder
+  local i own address directory
   if [ "$dry_run" = yes ]; then
     instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
     say "# writes $state/inventory and $state/ssh_config"
     return 0
   fi
   instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
-  folder="$(cd "$state" && pwd)"
+  directory="$(cd "$state" && pwd)"
   {
     printf '# Written by %s make: id region address ssh-destination. See deploy/ssh/common.sh.\n' "$me"
     for ((i = 0; i < ${#zone_list[@]}; i++)); do
@@ -226,8 +226,8 @@ write_inventory() {
       printf 'Host %s\n  ProxyCommand gcloud compute start-iap-tunnel %s 22 --listen-on-stdin --project=%s --zone=%s --verbosity=error\n' \
         "$name-$i" "$name-$i" "$project" "${zone_list[i]}"
     done
-    printf 'Host *\n  User %s\n  IdentityFile "%s"\n  IdentitiesOnly yes\n' "$user" "$folder/id"
-    printf '  UserKnownHostsFile "%s"\n  StrictHostKeyChecking accept-new\n' "$folder/known_hosts"
+    printf 'Host *\n  User %s\n  IdentityFile "%s"\n  IdentitiesOnly yes\n' "$user" "$directory/id"
+    printf '  UserKnownHostsFile "%s"\n  StrictHostKeyChecking accept-new\n' "$directory/known_hosts"
   } > "$state/ssh_config"
   cat "$state/inventory"
   if [ "$state" = tenure-gcp ]; then say "next: $me deploy"; else say "next: $(quoted "$me" deploy --state "$state")"; fi

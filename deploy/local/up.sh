@@ -76,10 +76,10 @@ ids=()
 for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
 
 refuse_other_members() {
-  local folder lines=""
-  for folder in "$data"/logs_node_*; do
-    case "${folder##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # a directory that was renamed
-    lines="$lines$(members_of_folder "$folder")
+  local directory lines=""
+  for directory in "$data"/logs_node_*; do
+    case "${directory##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # a directory that was renamed
+    lines="$lines$(members_of_folder "$directory")
 "
   done
   check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data" <<< "$lines"

@@ -1,0 +1,81 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Every relative link in a Markdown file leads to a file of the repository, and to a heading if it names one. */
+final class LinksTest {
+
+    @Test
+    void allRelativeLinksResolve() {
+        List<String> pages = Repository.files(".*\\.md");
+        List<String> broken = new ArrayList<>();
+        for (String page : pages) {
+            for (String link : new Markdown(Repository.read(page)).links()) {
+                if (!resolves(page, link)) {
+                    broken.add(page + ": " + link);
+                }
+            }
+        }
+
+        assertThat(pages).contains("README.md", "docs/troubleshooting.md");
+        assertThat(broken).as("broken links").isEmpty();
+    }
+
+    @Test
+    void aMissingFileOrHeadingIsABrokenLink() {
+        assertThat(resolves("docs/failures.md", "../README.md")).isTrue();
+        assertThat(resolves("docs/failures.md", "#backups")).isTrue();
+        assertThat(resolves("README.md", "docs/failures.md#backups")).isTrue();
+        assertThat(resolves("docs/failures.md", "README.txt")).isFalse();
+        assertThat(resolves("docs/failures.md", "#no-such-heading")).isFalse();
+        assertThat(resolves("README.md", "docs/failures.md#no-such-heading")).isFalse();
+        assertThat(resolves("README.md", "..")).isFalse();
+    }
+
+    @Test
+    void linksAndAnchorsFollowGitHubsRules() {
+        Markdown page = new Markdown("""
+                # 1.4 The `dump.txt` file: [why](a.md#b)?
+                ## Read & write_mode
+                ## Limits
+                ## Limits ##
+                <a id="own"></a> ![chart](c.png "title") `[code](no.md)`
+                ```sh
+                # a comment, [code](no.md)
+                ```
+                [name]: d.md
+                """);
+
+        assertThat(page.links()).containsExactly("a.md#b", "c.png", "d.md");
+        assertThat(page.anchors())
+                .containsExactlyInAnyOrder("14-the-dumptxt-file-why", "read--write_mode", "limits", "limits-1", "own");
+    }
+
+    private static boolean resolves(String page, String link) {
+        URI uri = URI.create(link);
+        if (uri.isAbsolute()) {
+            return true;
+        }
+        Path source = Repository.ROOT.resolve(page);
+        Path target = uri.getPath().isEmpty()
+                ? source
+                : source.resolveSibling(uri.getPath()).normalize();
+        if (!target.startsWith(Repository.ROOT) || !Files.exists(target)) {
+            return false;
+        }
+        if (uri.getFragment() == null) {
+            return true;
+        }
+        String name = Repository.ROOT.relativize(target).toString();
+        return name.endsWith(".md")
+                ? new Markdown(Repository.read(name)).anchors().contains(uri.getFragment())
+                : uri.getFragment().matches("L\\d+(-L\\d+)?");
+    }
+}

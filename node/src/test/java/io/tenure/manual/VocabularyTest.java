@@ -1,0 +1,109 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.manual.ProductTexts.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Text for users has the words that a user of etcd or Redis would search for. Only words that are never right are listed here.
+ * The licenses of libraries are not checked, nor are the reports in bench/results, which record past runs.
+ */
+final class VocabularyTest {
+
+    private static final String FORCE = "(?:un)?forc(?:e|es|ed|ing)";
+    private static final String STORAGE = "(?:disks?|logs?|files?|index|writes?|entry|entries|majority)";
+
+    private static final List<Rule> RULES = List.of(
+            new Rule("under way", "in flight, in progress"),
+            new Rule("hundredths?", "p99, the slowest 1%"),
+            new Rule("mend(?:s|ed|ing)?", "repair"),
+            new Rule("rot(?:s|ted|ten|ting)?", "corruption, corrupt"),
+            new Rule("anew", "again"),
+            new Rule("of late", "recently"),
+            new Rule("processor time", "CPU time"),
+            new Rule("switch of formats?", "format upgrade"),
+            new Rule("(?:stands?|stood|standing) still", "pause, stall"),
+            new Rule("folders?", "directory"),
+            new Rule("way out", "to recover"),
+            new Rule("torn ends?", "torn write"),
+            new Rule("planted bugs?", "mutant"),
+            new Rule(FORCE + "(?: \\w+){0,2} " + STORAGE, "fsync, synced"),
+            new Rule(STORAGE + "(?: \\w+){0,2} (?:un)?forced", "fsync, synced"));
+
+    /** Matches whole words across line breaks, but not a part of a variable, option, path or other name. */
+    private record Rule(Pattern pattern, String replacement) {
+        Rule(String words, String replacement) {
+            this(
+                    Pattern.compile("(?i)(?<![\\w$/.{-])" + words.replace(" ", "\\s+") + "(?![\\w=/(]|\\.\\w)"),
+                    replacement);
+        }
+    }
+
+    @Test
+    void docsUseTheCommonWords() {
+        assertCommonWords(Repository.files("(?!bench/results/|deploy/licenses/).*\\.md").stream()
+                .map(page -> new Text(page, 1, new Markdown(Repository.read(page)).withoutCodeSpans()))
+                .toList());
+    }
+
+    @Test
+    void messagesUseTheCommonWords() {
+        assertCommonWords(ProductTexts.ALL.literals());
+    }
+
+    @Test
+    void theJavadocOfTheSdkUsesTheCommonWords() {
+        assertCommonWords(ProductTexts.ALL.publicJavadoc().stream()
+                .filter(text -> text.file().matches("client/src/main/java/io/tenure/client/(recipes/)?[^/]+"))
+                .toList());
+    }
+
+    @Test
+    void scriptsSettingsAndAlertsUseTheCommonWords() {
+        assertCommonWords(Repository.files("deploy/(?!licenses/|.*/test/).*(?<!\\.md)").stream()
+                .map(file -> new Text(file, 1, Repository.read(file)))
+                .toList());
+    }
+
+    @Test
+    void wordsAreFoundButNamesAreNot() {
+        assertThat(findings(new Text("a.md", 1, "Fine.\nA write is under\nway, and then forced to disk.")))
+                .containsExactly(
+                        "a.md:2: \"under way\"; write: in flight, in progress",
+                        "a.md:3: \"forced to disk\"; write: fsync, synced");
+        assertThat(findings(new Text("a.sh", 1, "rotate $folder io.tenure.folder --force the file; we recommend it")))
+                .isEmpty();
+    }
+
+    private static void assertCommonWords(List<Text> texts) {
+        assertThat(texts).isNotEmpty();
+        assertThat(texts.stream().flatMap(text -> findings(text).stream()))
+                .as("words that users would not search for")
+                .isEmpty();
+    }
+
+    private static List<String> findings(Text text) {
+        List<String> findings = new ArrayList<>();
+        for (Rule rule : RULES) {
+            for (Matcher found = rule.pattern().matcher(text.content()); found.find(); ) {
+                long lineBreaks = text.content()
+                        .chars()
+                        .limit(found.start())
+                        .filter(letter -> letter == '\n')
+                        .count();
+                findings.add("%s:%d: \"%s\"; write: %s"
+                        .formatted(
+                                text.file(),
+                                text.line() + lineBreaks,
+                                found.group().replaceAll("\\s+", " "),
+                                rule.replacement()));
+            }
+        }
+        return findings;
+    }
+}
