@@ -87,13 +87,12 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The source and Javadoc jars stay out, because the modes of their entries depend on the umask. -->
     <fileSet>
       <directory>../client/target</directory>
       <outputDirectory>sdk</outputDirectory>
       <includes>
         <include>client-${project.version}.jar</include>
-        <include>client-${project.version}-sources.jar</include>
-        <include>client-${project.version}-javadoc.jar</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -54,9 +54,7 @@ final class ArchiveIT {
                         "monitoring/dashboard.json",
                         "licenses/LICENSE",
                         "docs/getting-started.md",
-                        sdk + ".jar",
-                        sdk + "-sources.jar",
-                        sdk + "-javadoc.jar"))
+                        sdk + ".jar"))
                 .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
         assertThat(home.resolve("systemd/tenure@.service")).content().contains(" /opt/tenure/bin/tenure --conf ");
     }
