@@ -18,7 +18,8 @@ find_class_archive() {
   case "$jar" in *[!A-Za-z0-9/._+@-]*) archived_jar="$class_archive.jar" ;; esac
   [ -f "$class_archive" ] || create_class_archive || return 1
   # An archive contains code, so one that belongs to another user is never loaded.
-  [ -O "$class_archive" ] && [ -O "$cache" ] && [ -f "$archived_jar" ]
+  [ -O "$class_archive" ] && [ -O "$cache" ] && [ -O "${cache%/*}" ] && [ ! -L "$cache" ] || return 1
+  [ "$archived_jar" = "$jar" ] || [ -O "$archived_jar" ]
 }
 
 create_class_archive() {

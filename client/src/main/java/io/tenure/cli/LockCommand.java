@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "1:invalid usage, or the command could not be started",
             "2:the cluster was unavailable; the command was not run",
-            "3:the lock was lost while the command was running",
+            "3:the lock was lost, or the command could not be stopped",
             "4:the lock was not acquired within --wait; the command was not run"
         },
         footerHeading = Subcommand.EXAMPLES,

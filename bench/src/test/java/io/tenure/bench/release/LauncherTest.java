@@ -22,6 +22,7 @@ final class LauncherTest {
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
               *TrainingRun) ;;
               *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && echo > kv.jsa ;;
+              *quoted) echo "$JDK_JAVA_OPTIONS" ;;
               *environment) echo "$home $key $name" ;;
               *) printf '<%s>' "$@"; echo ;;
             esac
@@ -83,6 +84,19 @@ final class LauncherTest {
                 .contains("<-Dx>")
                 .doesNotContain("-Xms4g");
         assertThat(run("version=25 app/bin/tenure").output()).contains("<--sun-misc-unsafe-memory-access=allow>");
+    }
+
+    @Test
+    void aQuotedOptionStaysWhole() throws Exception {
+        assertThat(run("TENURE_JVM='-Dx=\"a b\" -Xmx1g' app/bin/tenure quoted").output())
+                .startsWith("-Dx=\"a b\" -Xmx1g");
+    }
+
+    @Test
+    void onlyARunningNodeClaimsItsHeapInAdvance() throws Exception {
+        String tenure = "TENURE_NODES_PER_HOST=1 app/bin/tenure --conf node.yaml";
+        assertThat(run(tenure).output()).contains("AlwaysPreTouch");
+        assertThat(run(tenure + " --check").output()).contains("<--check>").doesNotContain("AlwaysPreTouch");
     }
 
     @Test

@@ -176,7 +176,7 @@ final class Outcomes {
                 : wrong;
     }
 
-    /** Why a node calls a request invalid; one of release 0.1.0 does not see what it does not know. */
+    /** Why a node calls a request invalid; one that reads only format 1 does not see what it does not know. */
     static String whyInvalid(ClientReply reply) {
         return reply.getReason().startsWith("a request needs an operation")
                 ? "node " + reply.getNodeId()

@@ -22,7 +22,7 @@ public final class SettingsTiming {
 
     private static final int ASSIGNMENT_HEARTBEAT_MILLIS_MAX = 1000;
 
-    /** The default of release 0.1.0: a file that was right for it stays so. */
+    /** The default of format 1 builds: a file that was right for it stays so. */
     private static final double EARLIER_DRIFT_MAX = 0.01;
 
     private final SettingsSection top;

@@ -10,12 +10,12 @@ public record ClockDrift(double max) {
     private static final double NANOS_PER_MILLI = 1_000_000;
     /** Rounding, and the granularity of timers. */
     private static final long GRANULARITY_NANOS = 1_000_000;
-    /** The default of release 0.1.0, whose voters count a promise by the bare clock. */
+    /** The default of format 1 builds, whose voters count a promise by the bare clock. */
     private static final double PLAIN_VOTER_DRIFT = 0.01;
 
     /**
      * How long a leader may trust a promise of that length, from the moment it asked for it. Its clock may be slow, so that is less.
-     * Voters of release 0.1.0 don't wait for longer: for them it shortens once more, by its own bound, as it did then.
+     * Voters of format 1 builds don't wait for longer: for them it shortens once more, by its own bound, as it did then.
      */
     public long trustedNanos(long leaseMillis) {
         double shortened = leaseMillis * NANOS_PER_MILLI * (1 - max) / (1 + Math.max(max, PLAIN_VOTER_DRIFT));
