@@ -229,7 +229,7 @@ fire "TenureExcessiveDatabaseGrowth TenureDatabaseQuotaLowSpace TenureHighNumber
 await 2 "no leader" leader > /dev/null
 fire "TenureMembersDown TenurePeerUnreachable" "kill -9 of node 2" kill_node 2
 fire "TenureInsufficientMembers TenureNoLeader" "kill -9 of node 1, too" kill_node 1
-fire TenureRepairing "four bytes of logs.txt overwritten under node 0, which has nobody to mend them from" damage 0
+fire TenureRepairing "four bytes of logs.txt overwritten under node 0, which has no peer to repair them from" damage 0
 
 while read -r alert; do
   [[ "$fired" = *" $alert "* ]] || fail 1 "this script has no fault for $alert"

@@ -2,7 +2,7 @@
 # Runs the JMH benchmarks, with the GC profiler, and writes their results as JSON.
 #
 #   bench/benchmarks.sh [--out FILE] [JMH ARGUMENTS]    all of them, a quarter of an hour; FILE: bench/target/benchmarks.json
-#   bench/benchmarks.sh Commit -p folder=DIR            those whose names match; forces go to a disk: below DIR, not a tmpfs
+#   bench/benchmarks.sh Commit -p folder=DIR            those whose names match; fsyncs go to a disk: below DIR, not a tmpfs
 #   bench/benchmarks.sh -f 1 -wi 1 -i 1 -w 1 -r 1       a second each: to see that they run
 #   bench/benchmarks.sh -h                              all arguments of JMH
 #

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures Tenure, etcd, SOFAJRaft, Aeron Cluster, Apache Ratis and ZooKeeper side by side: three processes of each on this
-# machine, the same loads, forced to disk, interleaved over rounds. Prints a table and writes it, as Markdown, JSON and PNG.
+# machine, the same loads, synced to disk, interleaved over rounds. Prints a table and writes it, as Markdown, JSON and PNG.
 #
 #   bench/compare.sh [--rounds N] [--seconds S] [--warmup S]   3 rounds, windows of 10 s after 5 s of warm-up
 #                    [--steady-seconds S]     windows at a steady rate; three times --seconds

@@ -10,7 +10,7 @@
 #
 # Each client runs twice at once: plain, at a node that survives, and as a cluster client. It does its usual work, then INCR and SET in
 # rounds before, during and after the failover, then its usual work again. No acknowledged SET may be lost, and the counter must lie
-# between the INCRs acknowledged and those plus the ones of unknown outcome. Cluster libraries send again by themselves what was under way
+# between the INCRs acknowledged and those plus the ones of unknown outcome. Cluster libraries send again by themselves what was in flight
 # when their connection broke: there one INCR may count twice, and the line says so.
 #
 # Libraries come from the registries that Maven and npm use, in the versions of bench/redis-clients/pom.xml and package.json, and are kept

@@ -26,7 +26,7 @@ while [ $# -gt 0 ]; do
     --help | -h) usage; exit 0 ;;
     --verbose) verbose=1 ;;
     --units) [ -n "${2:-}" ] || give_up "$1 needs names"; IFS=, read -r -a files <<< "$2"; shift ;;
-    --source) [ $# -gt 1 ] || give_up "$1 needs a folder"; redis_source="$2"; shift ;;
+    --source) [ $# -gt 1 ] || give_up "$1 needs a directory"; redis_source="$2"; shift ;;
     --jar) [ $# -gt 1 ] || give_up "$1 needs a file"; jar="$2"; shift ;;
     *) give_up "what is $1? See --help" ;;
   esac
@@ -40,13 +40,13 @@ fetch_source() {
   # shellcheck disable=SC2016 # apt fills these in
   apt-get indextargets --format 'deb-src $(REPO_URI) $(RELEASE) main' "Identifier: Packages" "Origin: Debian" \
     | sort -u > "$apt/sources.list"
-  [ -s "$apt/sources.list" ] || give_up "apt knows no packages of Debian; run apt-get update, or name a folder with --source"
+  [ -s "$apt/sources.list" ] || give_up "apt knows no packages of Debian; run apt-get update, or name a directory with --source"
   local options=(-q -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::Etc::SourceParts=$apt/none"
     -o "Dir::State::Lists=$apt/lists" -o "Dir::Cache=$apt/cache")
   # One of several repositories may fail: only the download has to succeed.
   timeout 300 apt-get "${options[@]}" update > "$apt/log" 2>&1 || true
   (cd "$apt" && timeout 300 apt-get "${options[@]}" source --download-only redis >> "$apt/log" 2>&1) \
-    || give_up "Debian's source package of redis can't be had; name a folder with --source. $(tail -n 5 "$apt/log")"
+    || give_up "Debian's source package of redis can't be had; name a directory with --source. $(tail -n 5 "$apt/log")"
   tar -xf "$apt"/redis_*.orig.tar.?z -C "$work/redis" --strip-components 1
   redis_source="$work/redis"
 }

@@ -8,16 +8,16 @@
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
 #                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
-#                                       a folder of its own, stops the nodes and removes all that afterwards
+#                                       a directory of its own, stops the nodes and removes all that afterwards
 #     [--ssh-config FILE] [--base-port P] [--bind ADDRESS] [--dir DIR] [--jvm OPTIONS] [--runner NAME]
-#                                       as of deploy/ssh/cluster.sh; ports from 7500, folder tenure-geo, runner nohup
+#                                       as of deploy/ssh/cluster.sh; ports from 7500, directory tenure-geo, runner nohup
 #     [--keep]                          leaves the nodes running
 #   bench/run-geo.sh --gcp              on machines of Google Cloud, which deploy/gcp/cluster.sh makes; they cost money until
 #                                       they are deleted, for which it asks in the end
 #     [--delete | --keep]               deletes them without asking; or doesn't ask
 #     [--name NAME] [--project ID] [--regions LIST] [--zones LIST] [--machine-type TYPE] [--state DIR] [--user NAME]
 #     [--disk-type TYPE] [--disk-size GB] [--base-port P] [--wait SECONDS] [--jvm OPTIONS]
-#                                       as of deploy/gcp/cluster.sh; name tenure-geo, folder tenure-geo-gcp
+#                                       as of deploy/gcp/cluster.sh; name tenure-geo, directory tenure-geo-gcp
 #     [--dry-run]                       prints the commands that make, deploy and delete, and runs none
 #   on hosts and machines
 #     [--settings FILE]                 further settings for every node, as in deploy/local/node0.yaml, but for where the
@@ -240,7 +240,7 @@ stop_hosts() {
       ${ssh_options[@]+"${ssh_options[@]}"})"
     return 0
   fi
-  ssh_cluster remove --yes || say "some of it is left on the hosts, in the folder $dir"
+  ssh_cluster remove --yes || say "some of it is left on the hosts, in the directory $dir"
 }
 
 on_given_hosts() {

@@ -362,7 +362,7 @@ final class BigDataCommand implements Callable<Integer> {
         System.out.printf(
                 Locale.ROOT,
                 "restart with a snapshot of %d MiB and %d MiB of log: answers after %.1f s, has caught up after %.1f s, and %.1f s"
-                        + " of processor time%n",
+                        + " of CPU time%n",
                 Footprint.snapshotBytes(folder) / MIB,
                 Footprint.logTextBytes(folder) / MIB,
                 answers,

@@ -51,7 +51,7 @@ final class DeadFollowerCommand implements Callable<Integer> {
     @Option(names = "--value-size", paramLabel = "BYTES", description = "length of values (${DEFAULT-VALUE})")
     private int valueBytes = 100;
 
-    @Option(names = "--outstanding", paramLabel = "N", description = "writes under way (${DEFAULT-VALUE})")
+    @Option(names = "--outstanding", paramLabel = "N", description = "writes in flight (${DEFAULT-VALUE})")
     private int outstanding = 64;
 
     @Option(names = "--grow-max", paramLabel = "MIB", description = "how much memory may grow (${DEFAULT-VALUE})")

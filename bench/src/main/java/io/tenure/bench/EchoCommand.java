@@ -20,7 +20,7 @@ final class EchoCommand implements Callable<Integer> {
     @Option(
             names = "--force-in",
             paramLabel = "DIR",
-            description = "answers a SET only when two of three files in this folder have forced a record for it")
+            description = "answers a SET only when two of three files in this directory have synced a record for it")
     private Path folder;
 
     @Override

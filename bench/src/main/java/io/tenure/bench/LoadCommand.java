@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Puts a cluster under load and measures it.",
-            "A closed loop keeps --outstanding operations under way. With --rate the loop is open: operations have"
+            "A closed loop keeps --outstanding operations in flight. With --rate the loop is open: operations have"
                     + " intended times, and latencies count from these."
         })
 final class LoadCommand implements Callable<Integer> {
@@ -52,7 +52,7 @@ final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--outstanding",
             paramLabel = "N",
-            description = "operations under way at most (" + OUTSTANDING_DEFAULT + "; with --rate "
+            description = "operations in flight at most (" + OUTSTANDING_DEFAULT + "; with --rate "
                     + OUTSTANDING_DEFAULT_OPEN + ")")
     private Integer outstandingMax;
 
@@ -149,7 +149,7 @@ final class LoadCommand implements Callable<Integer> {
     private void checkFolder(String option, Path file) {
         Path folder = file == null ? null : file.toAbsolutePath().getParent();
         if (folder != null && !Files.isDirectory(folder)) {
-            throw usage(option + ": there is no folder " + folder);
+            throw usage(option + ": there is no directory " + folder);
         }
     }
 

@@ -97,7 +97,7 @@ public final class LoadRun {
         if (load.heldUp() > 0) {
             reproaches.add(String.format(
                     Locale.ROOT,
-                    "%,d operations began late: %,d were under way, which is all that --outstanding allows",
+                    "%,d operations began late: %,d were in flight, which is all that --outstanding allows",
                     load.heldUp(),
                     plan.outstanding()));
         }

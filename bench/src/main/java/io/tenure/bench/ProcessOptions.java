@@ -20,7 +20,7 @@ class ProcessOptions {
     @Option(names = "--node-jar", paramLabel = "FILE", description = "the program (that of this build)")
     private Path nodeJar;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "folder to use, and to keep (a temporary one)")
+    @Option(names = "--data", paramLabel = "DIR", description = "directory to use, and to keep (a temporary one)")
     private Path data;
 
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
@@ -44,7 +44,7 @@ class ProcessOptions {
     final ClusterPlan plan(String purpose, int nodes, List<String> settings, List<String> jvmOptionsDefault)
             throws IOException {
         if (data != null && Files.exists(data.resolve("logs_node_0"))) {
-            throw refusal(data + " holds a cluster already; name another folder");
+            throw refusal(data + " holds a cluster already; name another directory");
         }
         Path program = nodeJar != null ? nodeJar : ClusterPlan.nodeJarOfThisBuild();
         if (!Files.isRegularFile(program)) {

@@ -56,9 +56,8 @@ final class ScanCommand extends Subcommand {
         if (limit != null && limit < 1) {
             throw new IOException("--limit is " + limit + "; it must be at least 1");
         }
-        if (isCount && (limit != null || isReverse || isKeysOnly)) {
-            throw new IOException(
-                    "--count counts all keys of the range; it cannot be combined with --limit, --reverse or --keys-only");
+        if (isCount && limit != null) {
+            throw new IOException("--count counts all keys of the range; it cannot be combined with --limit");
         }
         Scan scan = Scan.of(keys.range(spelling)).withReadOptions(readOptions(mode, maxStaleness));
         if (isCount) {

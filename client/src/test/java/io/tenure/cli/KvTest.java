@@ -82,8 +82,7 @@ class KvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"scan --count --limit 1", "scan --count --reverse", "scan --count --keys-only", "-h set a 1"})
+    @ValueSource(strings = {"scan --count --limit 1", "-h set a 1"})
     void optionsThatWouldHaveNoEffectAreRefused(String words) {
         assertThat(kv(words.split(" "))).isEqualTo(1);
         assertThat(err.toString()).containsAnyOf("cannot be combined", "nothing was done");
@@ -93,7 +92,7 @@ class KvTest {
     @Test
     void theEnvironmentSuppliesTheAddressesUnlessTheOptionDoes() {
         environment = Map.of("TENURE_CLUSTER", cluster.addresses());
-        assertThat(bare("set", "a", "1")).isZero();
+        assertThat(bare("--timeout", "1m", "set", "a", "1")).isZero();
         in = new ByteArrayInputStream("get a\n".getBytes(StandardCharsets.UTF_8));
         assertThat(bare("shell")).isZero();
         assertThat(out).hasToString("1\n");

@@ -46,7 +46,7 @@ final class VocabularyTest {
 
     @Test
     void docsUseTheCommonWords() {
-        assertCommonWords(Repository.files("(?!bench/results/|deploy/licenses/).*\\.md").stream()
+        assertCommonWords(Repository.files("(?!deploy/licenses/).*\\.md").stream()
                 .map(page -> new Text(page, 1, new Markdown(Repository.read(page)).withoutCodeSpans()))
                 .toList());
     }

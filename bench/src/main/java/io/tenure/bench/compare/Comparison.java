@@ -63,7 +63,7 @@ final class Comparison {
                 results.add(forces);
                 progress.accept(String.format(
                         Locale.ROOT,
-                        "round %d: %d writers force %,.0f times/s together, p50 %,.0f us",
+                        "round %d: %d writers sync %,.0f times/s together, p50 %,.0f us",
                         round,
                         writers,
                         forces.perSecond(),

@@ -36,7 +36,7 @@ public final class Machine {
         facts.put("CPU", cpuModel() + ", " + Runtime.getRuntime().availableProcessors() + " cores");
         facts.put("pauses", Pauses.measure(PAUSES_SECONDS).inWords());
         facts.put(
-                "pauses while three writers force",
+                "pauses while three writers sync",
                 Pauses.measureBesideForces(folder, PAUSES_SECONDS).inWords());
         facts.put("memory", (system.getTotalMemorySize() >> 30) + " GiB");
         facts.put("JVM", System.getProperty("java.vm.name") + " " + Runtime.version());

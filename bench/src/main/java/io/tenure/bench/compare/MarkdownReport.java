@@ -34,7 +34,7 @@ final class MarkdownReport {
         line(String.format(
                 Locale.ROOT,
                 "Three node processes of each system on one machine, one client process, loopback; %s, in each of"
-                        + " which every system starts on empty folders of the same disk, is warmed up for %s s, and runs all"
+                        + " which every system starts on empty directories of the same disk, is warmed up for %s s, and runs all"
                         + " lines; windows of %s"
                         + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 under"
                         + " way; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
@@ -52,7 +52,7 @@ final class MarkdownReport {
         line("");
         line("- order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
         machine.forEach((name, fact) -> line("- " + name + ": " + fact));
-        line("- forces per second of the disk, 192 bytes appended each: "
+        line("- fsyncs per second of the disk, 192 bytes appended each: "
                 + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
                 + " by three at once");
         line("");
@@ -152,10 +152,10 @@ final class MarkdownReport {
         line("## Floors");
         line("");
         line(
-                "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and forces. The floor"
+                "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and fsyncs. The floor"
                         + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
-                        + " concurrent forces. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
-                        + " a write only after two of three threads have appended and forced it, in groups; it has no way between nodes."
+                        + " concurrent fsyncs. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
+                        + " a write only after two of three threads have appended and synced it, in groups; it has no way between nodes."
                         + " The echoes are warmed up for " + Comparison.FLOOR_SETTLE_SECONDS_MAX
                         + " s at most. Each figure as a multiple of its floor:");
         line("");
@@ -171,7 +171,7 @@ final class MarkdownReport {
             }
         }
         line("");
-        line("One append and force: " + whole(results.forceMicros(1)) + " us alone, " + whole(results.forceMicros(3))
+        line("One append and fsync: " + whole(results.forceMicros(1)) + " us alone, " + whole(results.forceMicros(3))
                 + " us for one of three at once (p50).");
         line("");
     }

@@ -80,7 +80,7 @@ final class ProcessContestant implements Contestant {
                 Folders.remove(folder);
             }
         } catch (IOException e) {
-            System.err.println("a folder is left over: " + e.getMessage());
+            System.err.println("a directory is left over: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

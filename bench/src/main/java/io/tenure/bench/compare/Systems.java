@@ -85,7 +85,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
                         "Forcing echo",
                         folder,
                         List.of("--force-in", folder.toString()),
-                        "when two of three files have forced the write");
+                        "when two of three files have synced the write");
             default -> peer(name, folder);
         };
     }
@@ -94,7 +94,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
         List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
         ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
         List<String> told = List.of(
-                "default settings, profile lan: forced on a majority before a write is acknowledged",
+                "default settings, profile lan: synced on a majority before a write is acknowledged",
                 "dump.txt on",
                 "reads by the leader's lease",
                 "nodes with " + JvmOptions.shortCompiles() + ", as its own scripts start them",
@@ -106,7 +106,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
                         title,
                         version(),
                         joined(told, settings),
-                        List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 1 %.")));
+                        List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.")));
     }
 
     private Made before(Path folder) throws IOException {

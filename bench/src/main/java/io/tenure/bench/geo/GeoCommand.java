@@ -71,7 +71,7 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(
             names = "--fault-seconds",
             paramLabel = "S",
-            description = "how long each lasts, and how long clients go on after it is mended (${DEFAULT-VALUE})")
+            description = "how long each lasts, and how long clients go on after it is healed (${DEFAULT-VALUE})")
     private double faultSeconds = 6;
 
     @Option(

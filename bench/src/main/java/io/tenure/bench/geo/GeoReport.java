@@ -148,7 +148,7 @@ final class GeoReport {
         page.paragraph(
                 "The longest time without a successful write / read of clients of a region, in milliseconds, with what it is"
                         + " when nothing happens in the line \"(before)\". Clients in every region keep up a fixed rate, half writes, half"
-                        + " reads, whatever comes back. \"mended\" is the longest time without success that began after it was mended.");
+                        + " reads, whatever comes back. \"healed\" is the longest time without success that began after it was healed.");
         List<String> head = new ArrayList<>(List.of("what happens"));
         trips.regions().forEach(region -> head.add(region));
         head.addAll(List.of("leads then", "failed"));
@@ -158,7 +158,7 @@ final class GeoReport {
             String times = rounds.size() == 1 ? "" : ", median of " + rounds.size();
             rows.add(row(rounds, first.fault() + ": " + first.description() + times, Seen::gapMillis));
             rows.add(row(rounds, "(before)", Seen::usualGapMillis));
-            rows.add(row(rounds, "(mended)", Seen::mendGapMillis));
+            rows.add(row(rounds, "(healed)", Seen::mendGapMillis));
         }
         page.table(head, rows);
         List<String> failures = new ArrayList<>();

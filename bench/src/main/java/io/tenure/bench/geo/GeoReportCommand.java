@@ -49,10 +49,10 @@ public final class GeoReportCommand implements Callable<Integer> {
     @Option(
             names = "--faults",
             paramLabel = "DIR",
-            description = "a folder for each fault: fault.json, and what each client said that watched it")
+            description = "a directory for each fault: fault.json, and what each client said that watched it")
     private Path faults;
 
-    @Option(names = "--fault-seconds", paramLabel = "S", description = "how long each was watched after it was mended")
+    @Option(names = "--fault-seconds", paramLabel = "S", description = "how long each was watched after it was healed")
     private double faultSeconds = 6;
 
     @Option(names = "--fact", paramLabel = "NAME=TEXT", description = "on how it was measured; several")

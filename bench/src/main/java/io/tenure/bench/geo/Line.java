@@ -57,7 +57,7 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
 
     /** How much of it there is, in words. */
     String pace() {
-        return opsPerSecond > 0 ? (long) opsPerSecond + "/s" : outstanding + " under way";
+        return opsPerSecond > 0 ? (long) opsPerSecond + "/s" : outstanding + " in flight";
     }
 
     /** The one of this name. */

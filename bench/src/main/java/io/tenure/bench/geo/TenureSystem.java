@@ -25,7 +25,7 @@ final class TenureSystem implements GeoSystem {
 
     /** What is chosen, a phrase each. */
     static final List<String> SETTINGS = List.of(
-            "profile geo, all else as it comes unless told otherwise: forced on a majority before a write is acknowledged",
+            "profile geo, all else as it comes unless told otherwise: synced on a majority before a write is acknowledged",
             "dump.txt on",
             "one SDK client in each region, which knows all nodes");
 

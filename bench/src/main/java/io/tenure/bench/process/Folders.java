@@ -41,12 +41,12 @@ public final class Folders {
      */
     public static String wrongWithDisk(Path folder, String option) throws IOException {
         if (!Files.isDirectory(folder)) {
-            return "there is no folder " + folder;
+            return "there is no directory " + folder;
         }
         String type = fileSystem(folder);
         return isMemory(type)
-                ? folder + " is on " + type + ": a force costs nothing there, and figures would mean nothing; name a"
-                        + " folder on a disk with " + option
+                ? folder + " is on " + type + ": an fsync costs nothing there, and figures would mean nothing; name a"
+                        + " directory on a disk with " + option
                 : "";
     }
 }

@@ -43,10 +43,10 @@ record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, M
             `save ""`. SETs are followed by `WAIT 1 0`, and count when that is answered. GET is answered by the primary, which does not make \
             sure that it still is the primary.
             - WAIT itself does not wait for the replica's disk: it asks whether a replica has received a write. But a replica of Redis 7.0 with \
-            `appendfsync always` forces what it has received before its answer leaves; with `everysec` it does not (`--replica-fsync`).
+            `appendfsync always` syncs what it has received before its answer leaves; with `everysec` it does not (`--replica-fsync`).
             - Redis takes no further command of a connection while its WAIT is open, so a WAIT after each SET undoes a pipeline. One WAIT \
             after the pipeline covers all its SETs, and is the fairer comparison.
-            - **Tenure**: three nodes, default settings, dump.txt on. OK means forced to disk on a majority, so it is sent no WAIT, and \
+            - **Tenure**: three nodes, default settings, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
             its figure for a pipeline of SETs stands in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
             is that of another node, which forwards.
             """;

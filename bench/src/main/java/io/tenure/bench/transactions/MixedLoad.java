@@ -90,7 +90,7 @@ public final class MixedLoad implements AutoCloseable {
                     () -> client.status().nodes().stream()
                             .allMatch(node -> node.report().isPresent()));
         }
-        await("the switch of formats", this::takesTransactions);
+        await("the format upgrade", this::takesTransactions);
         following = new Following(PREFIX, cluster, writers.get(0), violations);
         for (int i = 0; i < ADDERS; i++) {
             TenureClient client = writers.get(i % CLIENTS);

@@ -100,7 +100,7 @@ final class ReportTest {
         assertThat(page)
                 .contains("- file system: ext4")
                 .contains(
-                        "- forces per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
+                        "- fsyncs per second of the disk, 192 bytes appended each: - by one writer, 9,000 by three at once")
                 .contains("| | Tenure | Fast | Slow | better | best other | Tenure / best | floor | Tenure x floor |")
                 .contains("| W1024 SET/s | 200,000 | 100,000 | 1,000 | more | Fast | 2.00x | 400,000 | 0.50x |")
                 .contains("| W1 p50, us | 300 | 400 | 900 | less | Fast | 0.75x | 300 | 1.00x |")

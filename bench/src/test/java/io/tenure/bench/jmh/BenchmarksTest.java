@@ -59,10 +59,10 @@ final class BenchmarksTest {
         Path memory = Path.of("/dev/shm");
         assumeTrue(Files.isDirectory(memory) && Folders.isMemory(Folders.fileSystem(memory)), "no /dev/shm here");
         assertThatThrownBy(() -> new ScratchFolder(memory.toString()))
-                .hasMessageStartingWith("/dev/shm is on tmpfs: a force costs nothing there")
+                .hasMessageStartingWith("/dev/shm is on tmpfs: an fsync costs nothing there")
                 .hasMessageEndingWith("-p folder=DIR")
                 .hasNoCause();
-        assertThatThrownBy(() -> new ScratchFolder("no/such")).hasMessage("there is no folder no/such");
+        assertThatThrownBy(() -> new ScratchFolder("no/such")).hasMessage("there is no directory no/such");
     }
 
     private static List<String> benchmarkClasses() throws Exception {

@@ -38,7 +38,7 @@ final class ScriptsIT {
         Shell noFolder = script("benchmarks.sh --out " + scratch.resolve("out.json")
                 + " AppendForce -p folder=no/such -f 1 -wi 0 -i 1 -r 20ms");
         assertThat(noFolder.exitCode()).isNotZero();
-        assertThat(noFolder.output()).contains("there is no folder no/such");
+        assertThat(noFolder.output()).contains("there is no directory no/such");
     }
 
     /** With a folder of its own for temporary files, where JMH has its lock: two builds don't meet. */

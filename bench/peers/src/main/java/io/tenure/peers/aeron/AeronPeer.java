@@ -26,7 +26,7 @@ public final class AeronPeer implements PeerSystem {
     @Override
     public List<String> settings() {
         return List.of(
-                "fileSyncLevel=1 for archive, catalog and cluster: data forced before a position counts",
+                "fileSyncLevel=1 for archive, catalog and cluster: data synced before a position counts",
                 "threading mode SHARED for media driver and archive, as its documentation has it for few cores",
                 "default idle strategies (backoff)",
                 "mtu=8k",
@@ -38,7 +38,7 @@ public final class AeronPeer implements PeerSystem {
     @Override
     public List<String> caveats() {
         return List.of(
-                "Its default is fileSyncLevel=0, which forces nothing.",
+                "Its default is fileSyncLevel=0, which syncs nothing.",
                 "Its buffers are files in shared memory, of which resident memory counts what was touched.",
                 "No snapshot is taken.",
                 "Its threads poll, four in each node; on two cores they take them up by themselves. Shorter parks (50 us"

@@ -34,9 +34,9 @@ public final class RatisPeer implements PeerSystem {
     @Override
     public List<String> settings() {
         return List.of(
-                "log forced by default (unsafe flush off)",
+                "log synced by default (unsafe flush off)",
                 "linearizable reads, by leader lease",
-                "gRPC, the asynchronous ordered client with up to 2,048 requests under way",
+                "gRPC, the asynchronous ordered client with up to 2,048 requests in flight",
                 "up to 16,384 pending requests",
                 isEager
                         ? "no least time between two appends (wait-time.min=0)"
