@@ -103,7 +103,8 @@ final class DemoCluster {
     private void restart(int node) throws IOException, InterruptedException {
         terminate(List.of(node));
         launch(node);
-        if (!await(node, "/livez", START_TIME_MAX)) {
+        // Not /livez: that already succeeds before the node has opened its other ports.
+        if (!await(node, "/status", START_TIME_MAX)) {
             terminate(List.of(node));
             if (!pauseOrStop()) {
                 out.println("Node " + node + " did not start. " + directory.lastLines(node));

@@ -91,9 +91,22 @@ public final class JournalCheck {
             if (!disk.exists(folder)) {
                 throw new JournalException(folder + " does not exist");
             }
+            refuseParent(folder, disk.list(folder));
             return new JournalCheck(disk, folder).check();
         } catch (IOException e) {
             throw JournalException.unusable(folder, e);
+        }
+    }
+
+    /** The setting {@code dataDir} names the parent, which is easily taken for the data directory and would look corrupt. */
+    private static void refuseParent(String folder, List<String> names) {
+        List<String> children = names.stream()
+                .filter(name -> name.matches("logs_node_\\d+"))
+                .sorted()
+                .toList();
+        if (!children.isEmpty() && !names.contains("logs.txt")) {
+            throw new JournalException(folder + " is not a node's data directory, but contains one. Use " + folder + "/"
+                    + children.get(0));
         }
     }
 

@@ -213,6 +213,10 @@ final class MainTest {
                         + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
         assertThat(files(data)).isEqualTo(before);
 
+        Ran parent = run(this::neverStarted, "verify", "--data", folder.toString());
+        assertThat(parent.code).isEqualTo(1);
+        assertThat(parent.err).contains("is not a node's data directory, but contains one. Use " + data);
+
         for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
             Files.deleteIfExists(Path.of(data, name));
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.readme.Shell;
 import io.tenure.protocol.TenureVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -13,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -145,6 +149,38 @@ final class ArchiveIT {
         } finally {
             demo.destroyForcibly();
             nodes.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void aRestartThatFailsIsReported() throws Exception {
+        Process demo = startDemoOnFreePorts();
+        try {
+            Path output = scratch.resolve("demo.out");
+            Await.await(
+                    PATIENCE, () -> read(output).contains("The cluster is ready") ? true : null, () -> read(output));
+            Matcher row = Pattern.compile("(?m)^0 +(\\d+) +\\S+ +\\S+:(\\d+) ").matcher(read(output));
+            assertThat(row.find()).as(read(output)).isTrue();
+            ProcessHandle.of(Long.parseLong(row.group(1))).orElseThrow().destroyForcibly();
+            Await.await(PATIENCE, () -> read(output).contains("Node 0 exited") ? true : null, () -> read(output));
+
+            try (ServerSocket redisPort =
+                    new ServerSocket(Integer.parseInt(row.group(2)), 1, InetAddress.getLoopbackAddress())) {
+                Shell restart = run("tenure demo --restart 0");
+                assertThat(restart.exitCode()).isOne();
+                assertThat(restart.output()).contains("node 0 did not start", ":" + redisPort.getLocalPort());
+            }
+        } finally {
+            demo.descendants().forEach(ProcessHandle::destroyForcibly);
+            demo.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
