@@ -45,8 +45,8 @@ public final class FencedLock {
     }
 
     /**
-     * Waits for the lock in a queue. When {@code patience} ends, this method tries once more without regard to the queue, and returns empty
-     * if the lock is still held. Close the key to release the lock.
+     * Waits for the lock in a queue. The result is empty if this caller's turn has not come when {@code patience} ends.
+     * Close the key to release the lock.
      *
      * <p>The call may return up to a second late. It keeps waiting through an outage, and may then take the client's timeout longer. A
      * waiter that crashes delays those behind it for up to its TTL.
@@ -61,8 +61,7 @@ public final class FencedLock {
         }
         KeyWait wait = new KeyWait(keepAlive, patience);
         try (LockQueue queue = new LockQueue(keepAlive, key, wait)) {
-            // A waiter that has crashed may stand ahead in the queue while the lock is free.
-            return wait.repeat(() -> queue.advance(this::tryAcquire)).or(this::tryAcquire);
+            return wait.repeat(() -> queue.advance(this::tryAcquire));
         }
     }
 }

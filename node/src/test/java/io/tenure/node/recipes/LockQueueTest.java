@@ -103,19 +103,6 @@ final class LockQueueTest extends SingleNode {
     }
 
     @Test
-    void aFreeLockIsTakenWhenThePatienceEndsBehindACrashedWaiter() throws Exception {
-        HeldKey first = alive.claim("lock", "first").orElseThrow();
-        TenureClient crashing = connect(options());
-        Future<HeldKey> crashed = enqueue(keepAlive(crashing, Duration.ofMinutes(1)), "lock");
-        crashing.close();
-        assertThatThrownBy(crashed::get).hasRootCauseMessage("the KeepAlive or its client is closed");
-        first.close();
-
-        assertThat(new FencedLock(alive, "lock", "next").acquire(Duration.ofMillis(200)))
-                .isPresent();
-    }
-
-    @Test
     void aWaiterWhoseQueueKeyIsDeletedJoinsAgain() throws Exception {
         HeldKey first = alive.claim("lock", "first").orElseThrow();
         Future<HeldKey> second = enqueue(alive, "lock");
