@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery (docs/internals/storage.md), in an order that can break off anywhere and begin anew:
+ * Recovery (docs/internals/storage.md), in an order that can be interrupted anywhere and start again:
  *
  * <ol>
  *   <li>read the metadata; refuse a folder that is not ours;

@@ -233,7 +233,7 @@ public sealed interface Message extends PeerMessage {
     record TimeoutNow(long term, Release release) implements Message {}
 
     /**
-     * The sender's leases are over, as it leads no more or was started anew (docs/internals/lease.md, 6.1). Ends no term: a node that is back
+     * The sender's leases are over, as it leads no more or was restarted (docs/internals/lease.md, 6.1). Ends no term: a node that is back
      * tells of its own, which may be one that nobody else is in.
      */
     record LeaseRelease(long term, Release release) implements Message {}
