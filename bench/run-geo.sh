@@ -3,7 +3,7 @@
 #
 #   bench/run-geo.sh --local MATRIX     on this machine, behind an emulated network: gcp3 (us-east1, europe-west1,
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
-#                                       a file like bench/src/main/resources/io/tenure/bench/geo/gcp3.matrix
+#                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     the same of etcd, which is installed if apt-get and the right to use it are there
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line

@@ -14,7 +14,7 @@
   <description>A node: the Raft core, its log, its store and its network.</description>
 
   <properties>
-    <main.class>io.tenure.node.Main</main.class>
+    <main.class>io.tenure.server.cli.Main</main.class>
     <!-- The simulator needs the second compiler, and room for whole worlds to die young. -->
     <slow.jvm>-XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
   </properties>

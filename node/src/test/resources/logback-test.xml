@@ -6,11 +6,11 @@
     </encoder>
   </appender>
   <!-- In the simulator files rot and disks are full all the time. -->
-  <logger name="io.tenure.journal.Opening" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.node.RepairStage" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.node.RaftAgent" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.node.NodeAssembly" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.node.dump.DumpWriter" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.storage.wal.JournalRecovery" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.storage.repair.RepairStage" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.RaftAgent" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.Replica" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.dump.DumpWriter" level="${test.log:-ERROR}"/>
   <root level="${test.log:-WARN}">
     <appender-ref ref="OUT"/>
   </root>

@@ -1,10 +1,26 @@
 package io.tenure.bench;
 
-import io.tenure.bench.compare.CompareCommand;
-import io.tenure.bench.geo.GeoClientCommand;
-import io.tenure.bench.geo.GeoCommand;
-import io.tenure.bench.geo.GeoReportCommand;
-import io.tenure.bench.redis.CompareRedisCommand;
+import io.tenure.bench.fault.ChaosCommand;
+import io.tenure.bench.fault.CheckHistoryCommand;
+import io.tenure.bench.fault.FailoverCommand;
+import io.tenure.bench.fault.FlipsCommand;
+import io.tenure.bench.fault.FuzzPortsCommand;
+import io.tenure.bench.fault.ScenariosCommand;
+import io.tenure.bench.fault.TransactionsCommand;
+import io.tenure.bench.load.LoadCommand;
+import io.tenure.bench.measure.BenchmarksCompareCommand;
+import io.tenure.bench.measure.BigDataCommand;
+import io.tenure.bench.measure.DeadFollowerCommand;
+import io.tenure.bench.measure.DriveCommand;
+import io.tenure.bench.measure.EchoCommand;
+import io.tenure.bench.measure.IdleCommand;
+import io.tenure.bench.measure.RangesCommand;
+import io.tenure.bench.measure.StallsCommand;
+import io.tenure.bench.measure.compare.CompareCommand;
+import io.tenure.bench.measure.geo.GeoClientCommand;
+import io.tenure.bench.measure.geo.GeoCommand;
+import io.tenure.bench.measure.geo.GeoReportCommand;
+import io.tenure.bench.measure.redis.CompareRedisCommand;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
@@ -61,7 +77,7 @@ public final class Bench implements Runnable {
         }));
     }
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         return new CommandLine(new Bench())
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -1,4 +1,5 @@
 /**
- * Measuring: the load generator, the microbenchmarks, WAN emulation, and the same load on comparable systems.
+ * The {@code bench.jar} command. Measurements are in {@code measure} and {@code jmh}, and fault tests are in {@code
+ * fault}.
  */
 package io.tenure.bench;

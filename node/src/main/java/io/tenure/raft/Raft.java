@@ -99,7 +99,7 @@ public final class Raft {
         } else if (input instanceof Input.PeerGone gone) {
             onPeerGone(gone.peer());
         } else if (input instanceof Input.KnownEmpty empty) {
-            voter.founding().onEmpty(empty.peer());
+            voter.bootstrap().onEmpty(empty.peer());
         } else if (input instanceof Input.Transfer transfer) {
             handover.onTransfer(transfer, leading());
         } else if (input instanceof Input.Stop stop) {
@@ -252,9 +252,9 @@ public final class Raft {
         return node.timing();
     }
 
-    /** Members that this node must hear before it may stand, as it holds nothing (see {@link Founding}); else empty. */
+    /** Members that this node must hear before it may stand, as it holds nothing (see {@link Bootstrap}); else empty. */
     public List<Integer> awaitedMembers() {
-        return voter.founding().awaited();
+        return voter.bootstrap().awaited();
     }
 
     /** Whether this node has forgotten its votes, so that it gives none yet. */
@@ -383,7 +383,7 @@ public final class Raft {
             voter.onPreVoteReply(from, reply);
             if (role instanceof Candidate candidate
                     && candidate.onPreVoteReply(from, reply)
-                    && voter.founding().mayStand()) {
+                    && voter.bootstrap().mayStand()) {
                 stand(null);
             }
             return;
@@ -420,12 +420,12 @@ public final class Raft {
             return;
         }
         node.event(Event.Kind.ELECTION_TIMEOUT, node.self(), node.term());
-        if (!voter.founding().mayStand()) {
+        if (!voter.bootstrap().mayStand()) {
             node.event(Event.Kind.AWAITS_MEMBERS, node.self(), node.term());
         }
         Candidate candidate = Candidate.inPreVote(node);
         role = candidate;
-        if (candidate.hasMajority() && voter.founding().mayStand()) {
+        if (candidate.hasMajority() && voter.bootstrap().mayStand()) {
             stand(null);
         }
     }

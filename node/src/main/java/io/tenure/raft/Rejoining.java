@@ -78,7 +78,7 @@ final class Rejoining {
     /**
      * Asks those who have not told their terms: any answer to a pre-vote tells it. With an empty log it is not taken for one who
      * stands, to whom others would give way. While there is no leader it asks all: there may never have been one, and then the others
-     * wait to hear that this node knows of no data ({@link Founding}).
+     * wait to hear that this node knows of no data ({@link Bootstrap}).
      */
     void onTick() {
         if (asks() && node.now - askDueNanos >= 0) {

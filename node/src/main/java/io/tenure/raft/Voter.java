@@ -6,7 +6,7 @@ import java.util.List;
 /** What this node answers those that stand for election (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
 final class Voter {
     private final NodeState node;
-    private final Founding founding;
+    private final Bootstrap bootstrap;
     /** Whether there is no reason to think that the leader which was heard last is gone. */
     private boolean hasHeard;
 
@@ -14,12 +14,12 @@ final class Voter {
 
     Voter(NodeState node) {
         this.node = node;
-        this.founding = new Founding(node.parameters, node.log);
+        this.bootstrap = new Bootstrap(node.parameters, node.log);
     }
 
     /** What the first election of a cluster waits for. */
-    Founding founding() {
-        return founding;
+    Bootstrap bootstrap() {
+        return bootstrap;
     }
 
     /** The leader of this term was heard of. */
@@ -84,13 +84,13 @@ final class Voter {
     /** Whoever would vote for an empty log has an empty one. */
     void onPreVoteReply(int from, Message.RequestVoteReply reply) {
         if (reply.granted() && node.log.last().equals(EntryId.NONE)) {
-            founding.onEmpty(from);
+            bootstrap.onEmpty(from);
         }
     }
 
     private void noteEmpty(int from, Message.RequestVote request) {
         if (request.last().equals(EntryId.NONE)) {
-            founding.onEmpty(from);
+            bootstrap.onEmpty(from);
         }
     }
 }

@@ -68,7 +68,7 @@ final class CanonicalForm {
             case "Promise" -> "raft.lease.Promises$Promise";
             case "Wait" -> "raft.lease.OldLeaseWait$Wait";
             case "Lease", "LeaderLease", "OldLeaseWait", "Promises" -> "raft.lease." + simpleName;
-            case "LeaseRead" -> "net.LeaseRead";
+            case "LeaseRead" -> "gateway.LeaseRead";
             default -> "raft." + simpleName;
         };
         return Class.forName("io.tenure." + name);

@@ -1,8 +1,8 @@
 package io.tenure.explore;
 
-import io.tenure.entry.TaggedLines;
 import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
+import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,8 +1,7 @@
 package io.tenure.explore;
 
-import io.tenure.entry.KeyValue;
-import io.tenure.handoff.StoreReader;
-import io.tenure.net.LeaseReadSteps;
+import io.tenure.gateway.LeaseReadSteps;
+import io.tenure.model.StoreReader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
@@ -16,6 +15,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.Violation;
+import io.tenure.storage.entry.KeyValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -93,7 +93,7 @@ enum Treatment {
                 "QuickElection.parameters",
                 "QuickElection.random",
                 "Handover.node",
-                "Voter.founding", // every scope begins after the first election of a cluster
+                "Voter.bootstrap", // every scope begins after the first election of a cluster
                 "OldLeaseWait.releases", // as the node's own
                 "OldLeaseWait.self",
                 "OldLeaseWait.voters",

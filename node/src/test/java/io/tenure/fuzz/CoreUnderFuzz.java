@@ -1,8 +1,5 @@
 package io.tenure.fuzz;
 
-import io.tenure.entry.LineEncoder;
-import io.tenure.net.MalformedFrameException;
-import io.tenure.net.PeerCodec;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
@@ -18,6 +15,9 @@ import io.tenure.raft.Role;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.transport.peer.MalformedFrameException;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

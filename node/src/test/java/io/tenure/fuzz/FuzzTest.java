@@ -3,7 +3,7 @@ package io.tenure.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.tenure.net.PeerPortTarget;
+import io.tenure.transport.peer.PeerPortTarget;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.tenure.fuzz;
 
-import io.tenure.entry.LineEncoder;
-import io.tenure.net.PeerCodec;
-import io.tenure.peer.RepairMessage;
+import io.tenure.cluster.RepairMessage;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
@@ -12,6 +10,8 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.tenure.raft;
 
-import io.tenure.entry.KeyValue;
-import io.tenure.handoff.StoreReader;
-import io.tenure.net.LeaseReadSteps;
+import io.tenure.gateway.LeaseReadSteps;
+import io.tenure.model.StoreReader;
+import io.tenure.storage.entry.KeyValue;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -2,9 +2,9 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.entry.TaggedLines;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLease;
+import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

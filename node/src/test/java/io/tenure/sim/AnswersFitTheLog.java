@@ -2,7 +2,6 @@ package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.WriteId;
-import io.tenure.entry.SessionTag;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.KeyStep;
@@ -13,6 +12,7 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

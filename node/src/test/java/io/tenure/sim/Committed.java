@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
-import io.tenure.entry.LineParser;
-import io.tenure.entry.SessionTag;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

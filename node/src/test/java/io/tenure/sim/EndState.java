@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;

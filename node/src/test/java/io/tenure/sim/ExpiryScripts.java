@@ -1,12 +1,12 @@
 package io.tenure.sim;
 
 import io.tenure.client.logic.Result;
-import io.tenure.folder.TimeFile;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
+import io.tenure.storage.format.TimeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

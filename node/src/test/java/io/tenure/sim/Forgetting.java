@@ -1,7 +1,7 @@
 package io.tenure.sim;
 
-import io.tenure.folder.JournalException;
-import io.tenure.node.SimulatedAssembly;
+import io.tenure.replica.SimulatedReplica;
+import io.tenure.storage.format.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -238,9 +238,9 @@ final class Forgetting {
         }
         SimNode node = world.nodes().get(forgetful);
         try {
-            SimulatedAssembly.rejoin(
+            SimulatedReplica.rejoin(
                     node.settings, node.disk.mount(), random, world.scenario().leaseMillisMax());
-        } catch (JournalException e) {
+        } catch (StorageException e) {
             if (!SimulatedFailure.isCauseOf(e)) {
                 throw new Violation("Recovers", node + " can't rejoin: " + e.getMessage());
             }

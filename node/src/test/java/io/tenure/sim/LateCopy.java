@@ -1,13 +1,13 @@
 package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
-import io.tenure.entry.LineParser;
-import io.tenure.net.ClientConnection;
-import io.tenure.net.ClientGateway;
+import io.tenure.gateway.ClientConnection;
+import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.LineParser;
 
 /** A copy of a client's write that was on its way for long, and the connection that it comes by. */
 final class LateCopy implements ClientConnection {

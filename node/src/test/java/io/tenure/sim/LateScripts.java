@@ -1,12 +1,12 @@
 package io.tenure.sim;
 
-import io.tenure.net.PeerCodec;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.lease.Lease;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.tenure.sim;
 
-import io.tenure.entry.KeyHash;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Message;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
+import io.tenure.storage.entry.KeyHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

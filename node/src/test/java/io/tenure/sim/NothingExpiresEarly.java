@@ -1,11 +1,11 @@
 package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
-import io.tenure.entry.SessionTag;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
+import io.tenure.storage.entry.SessionTag;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

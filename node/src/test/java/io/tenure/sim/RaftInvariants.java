@@ -1,9 +1,9 @@
 package io.tenure.sim;
 
-import io.tenure.entry.SessionTag;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Role;
+import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.tenure.sim;
 
-import io.tenure.net.PeerCodec;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.peer.RepairMessage;
+import io.tenure.cluster.RepairMessage;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.folder.JournalException;
+import io.tenure.storage.format.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class Rot {
         return hopeless;
     }
 
-    private void onHopeless(SimProcess process, JournalException damage) {
+    private void onHopeless(SimProcess process, StorageException damage) {
         if (!byHand) {
             throw new Violation("RepairEnds", process.node() + " gives up: " + damage.getMessage());
         }
@@ -92,7 +92,7 @@ final class Rot {
     }
 
     /** A process has come upon damage: it ends in good order and begins anew, with a repair. */
-    void onFound(SimProcess process, JournalException damage) {
+    void onFound(SimProcess process, StorageException damage) {
         if (process.isRepairing()) {
             onHopeless(process, damage);
             return;
@@ -106,7 +106,7 @@ final class Rot {
     }
 
     /** No crash may leave what looks like damage: a repair would hide it. */
-    void explains(SimNode found, JournalException damage) {
+    void explains(SimNode found, StorageException damage) {
         if (!byHand && node != found.id && !world.forgetting().isUnderWay()) {
             throw new Violation("Recovers", found + " finds damage though nothing has rotted: " + damage.getMessage());
         }

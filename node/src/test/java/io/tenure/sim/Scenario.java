@@ -1,9 +1,9 @@
 package io.tenure.sim;
 
-import io.tenure.node.SimulatedAssembly;
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
-import io.tenure.store.MemoryBounds;
+import io.tenure.replica.SimulatedReplica;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -353,8 +353,8 @@ final class Scenario {
     }
 
     /** What the settings of a node don't say. */
-    SimulatedAssembly.Bounds bounds(MemoryBounds memory) {
-        return new SimulatedAssembly.Bounds(leaseMillisMax(), sentMax, memory);
+    SimulatedReplica.Bounds bounds(MemoryBounds memory) {
+        return new SimulatedReplica.Bounds(leaseMillisMax(), sentMax, memory);
     }
 
     /** No node ever asks for a longer lease. */

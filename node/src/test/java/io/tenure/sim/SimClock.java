@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.handoff.Clock;
+import io.tenure.stage.Clock;
 
 /**
  * A node's monotonic clock: runs at a rate that may differ from real time by at most the bound that the lease algorithm

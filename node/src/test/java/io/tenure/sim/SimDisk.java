@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
-import io.tenure.disk.Disk;
-import io.tenure.disk.DiskFile;
-import io.tenure.disk.DiskFullException;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

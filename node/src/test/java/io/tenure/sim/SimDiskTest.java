@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.disk.Disk;
-import io.tenure.disk.DiskFile;
-import io.tenure.disk.DiskFullException;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
-import io.tenure.net.KnownPeers;
-import io.tenure.net.NodeIdentity;
-import io.tenure.peer.KnownPeer;
+import io.tenure.cluster.KnownPeer;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.NodeIdentity;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The names in a folder: as processes see them, as they are on the platter, and the changes in between. A rename is one
- * change (see {@link io.tenure.disk.Disk}); everything else survives a power loss name by name.
+ * change (see {@link io.tenure.storage.disk.Disk}); everything else survives a power loss name by name.
  */
 final class SimFolder {
     /** @param end when a force is done; the time of issue for the others */

@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
-import io.tenure.handoff.Answer;
-import io.tenure.net.ClientConnection;
-import io.tenure.net.ClientGateway;
+import io.tenure.gateway.ClientConnection;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.model.Response;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
@@ -221,16 +221,16 @@ final class SimLink implements ClientConnection {
     }
 
     @Override
-    public void sendJudgedSet(long requestId, int node, Answer.Judged judged) {
-        answer(requestId, Outcome.DONE, judged.index());
+    public void sendJudgedSet(long requestId, int node, Response.Evaluated evaluated) {
+        answer(requestId, Outcome.DONE, evaluated.index());
         nodeEnd.frames()
                 .addJudgedSet(
                         requestId,
                         node,
-                        judged.term(),
-                        judged.leader(),
-                        judged.index(),
-                        judged.verdict().timeMillis());
+                        evaluated.term(),
+                        evaluated.leader(),
+                        evaluated.index(),
+                        evaluated.verdict().timeMillis());
     }
 
     private Asked answer(long requestId, Outcome outcome, long index) {

@@ -1,12 +1,12 @@
 package io.tenure.sim;
 
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.Raft;
 import io.tenure.raft.lease.Lease;
-import io.tenure.store.MemoryBounds;
-import io.tenure.store.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;

@@ -1,9 +1,9 @@
 package io.tenure.sim;
 
-import io.tenure.net.PeerCodec;
-import io.tenure.peer.PeerSender;
+import io.tenure.cluster.PeerSender;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 

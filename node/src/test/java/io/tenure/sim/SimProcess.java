@@ -1,25 +1,25 @@
 package io.tenure.sim;
 
-import io.tenure.disk.Disk;
-import io.tenure.folder.DamagedException;
-import io.tenure.folder.JournalException;
-import io.tenure.handoff.Inbox;
-import io.tenure.journal.JournalFailure;
-import io.tenure.net.ClientGateway;
-import io.tenure.net.KnownPeers;
-import io.tenure.net.MalformedFrameException;
-import io.tenure.net.NodeIdentity;
-import io.tenure.net.PeerCodec;
-import io.tenure.node.SimulatedAssembly;
-import io.tenure.node.SimulatedAssembly.Part;
-import io.tenure.node.SimulatedRepair;
-import io.tenure.node.settings.Settings;
-import io.tenure.peer.PeerInbox;
-import io.tenure.peer.PeerSender;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerSender;
+import io.tenure.config.Settings;
+import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.FrameException;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.replica.SimulatedRepair;
+import io.tenure.replica.SimulatedReplica;
+import io.tenure.replica.SimulatedReplica.Part;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.JournalFailure;
+import io.tenure.transport.peer.MalformedFrameException;
+import io.tenure.transport.peer.PeerCodec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -42,7 +42,7 @@ final class SimProcess {
     private final SimNode node;
     private final RandomGenerator random;
     private final PeerCodec codec;
-    private final SimulatedAssembly assembly;
+    private final SimulatedReplica assembly;
     private final SimThread repairThread; // null unless the folder is damaged
     private final SimThread raftThread;
     private final SimThread gatewayThread;
@@ -51,7 +51,7 @@ final class SimProcess {
     private final SimThread dumpThread;
     private final SimThread snapshotThread;
     private final SimThread scrubThread;
-    private final SimulatedAssembly.Bounds bounds;
+    private final SimulatedReplica.Bounds bounds;
     private SimDoor door;
     private SimOutbox outbox;
     private PeerInbox peers;
@@ -122,9 +122,9 @@ final class SimProcess {
     }
 
     /** Null if the folder is damaged: then it is repaired first. */
-    private SimulatedAssembly assemble(Settings settings, Disk disk) {
+    private SimulatedReplica assemble(Settings settings, Disk disk) {
         try {
-            return new SimulatedAssembly(
+            return new SimulatedReplica(
                     settings,
                     disk,
                     () -> node.onClockRead(readClock()),
@@ -132,7 +132,7 @@ final class SimProcess {
                     bounds,
                     this::connect,
                     this::afterDisk);
-        } catch (DamagedException e) {
+        } catch (CorruptionException e) {
             world.rot().explains(node, e);
             world.story().tell(world.timeline().now(), node + " repairs itself: " + e.getMessage());
             return null;
@@ -291,7 +291,7 @@ final class SimProcess {
         } catch (JournalFailure e) {
             world.onDiskFailure(this, e);
             return false;
-        } catch (JournalException e) {
+        } catch (StorageException e) {
             world.rot().onFound(this, e);
             return false;
         }

@@ -1,7 +1,7 @@
 package io.tenure.sim;
 
-import io.tenure.handoff.Stage;
-import io.tenure.node.SimulatedAssembly.Part;
+import io.tenure.replica.SimulatedReplica.Part;
+import io.tenure.stage.Stage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -153,13 +153,13 @@ final class SimTransactions {
                         client.now(),
                         () -> ("client " + client.id() + ": " + sent.name + " " + sent.request + " -> " + result)
                                 .replaceAll("\\s+", " "));
-        if (result instanceof Result.Judged judged) {
-            answers.onJudged(sent.request, sent.name, sent.floor, judged.index(), judged.reply());
+        if (result instanceof Result.Judged evaluated) {
+            answers.onJudged(sent.request, sent.name, sent.floor, evaluated.index(), evaluated.reply());
             KeyStep first = sent.request.getSteps(0);
-            if (judged.reply().getChanged() && sent.request.getStepsCount() == 1) {
+            if (evaluated.reply().getChanged() && sent.request.getStepsCount() == 1) {
                 world.witness()
                         .expiry()
-                        .onPromised(first.getKey(), judged.index(), sent.askedMillis + first.getMillisFromNow());
+                        .onPromised(first.getKey(), evaluated.index(), sent.askedMillis + first.getMillisFromNow());
             }
         } else if (result instanceof Result.Failed failed) {
             if (failed.failure() == Result.Failure.INVALID && !failed.reason().contains("upgraded")) {

@@ -1,8 +1,8 @@
 package io.tenure.sim;
 
 import com.google.protobuf.ByteString;
-import io.tenure.entry.KeyValue;
 import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.storage.entry.KeyValue;
 
 /**
  * The keys and values of a node are what the committed log up to its applied index makes of nothing (paper, 7: a snapshot is

@@ -1,7 +1,7 @@
 package io.tenure.sim;
 
-import io.tenure.entry.Format;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.Format;
 import java.util.List;
 
 /** Nothing of the second format is written before all members allow it, or in a folder that an older program would open. */

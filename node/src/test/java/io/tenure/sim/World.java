@@ -1,13 +1,13 @@
 package io.tenure.sim;
 
-import io.tenure.disk.DiskFullException;
-import io.tenure.folder.JournalException;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
 import io.tenure.history.Verdict;
-import io.tenure.journal.JournalFailure;
 import io.tenure.raft.Role;
+import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.JournalFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -245,7 +245,7 @@ final class World {
         SimProcess process;
         try {
             process = new SimProcess(this, node, node.settings, random.split());
-        } catch (JournalFailure | JournalException e) {
+        } catch (JournalFailure | StorageException e) {
             if (!SimulatedFailure.isCauseOf(e)) {
                 throw new Violation("Recovers", node + " can't use its own folder: " + e.getMessage());
             }

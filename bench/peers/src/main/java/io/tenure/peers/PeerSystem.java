@@ -1,6 +1,6 @@
 package io.tenure.peers;
 
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

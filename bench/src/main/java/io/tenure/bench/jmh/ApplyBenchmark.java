@@ -1,13 +1,13 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.handoff.Answer;
-import io.tenure.handoff.ApplyBatch;
-import io.tenure.handoff.Inbox;
-import io.tenure.handoff.WritesDone;
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.Response;
+import io.tenure.model.WritesDone;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Output;
-import io.tenure.store.Applier;
-import io.tenure.store.StateMachine;
+import io.tenure.stage.Inbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +47,7 @@ public class ApplyBenchmark extends Forked {
     private final Inbox<ApplyBatch> batches = new Inbox<>(2, () -> {});
     private final List<List<Entry>> turns = new ArrayList<>();
     private final List<Output.Ready> tickets = new ArrayList<>();
-    private Inbox<Answer> replies;
+    private Inbox<Response> replies;
     private int answers;
     private Applier applier;
     private int turn;

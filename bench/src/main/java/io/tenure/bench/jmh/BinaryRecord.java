@@ -1,6 +1,6 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.entry.KeyHash;
+import io.tenure.storage.entry.KeyHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;

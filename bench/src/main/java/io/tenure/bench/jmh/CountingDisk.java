@@ -1,8 +1,8 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.disk.DiskFile;
-import io.tenure.disk.FileDisk;
-import io.tenure.disk.ForwardingDisk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.ForwardingDisk;
 import java.io.IOException;
 
 /** The machine's disk; counts how often a file was forced. Confined to one thread. */

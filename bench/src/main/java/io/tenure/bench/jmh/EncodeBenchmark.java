@@ -1,8 +1,8 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.entry.LineEncoder;
-import io.tenure.entry.Operation;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.Operation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

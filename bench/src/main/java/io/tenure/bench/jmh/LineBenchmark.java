@@ -1,10 +1,10 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.entry.IndexRecord;
-import io.tenure.entry.LineEncoder;
-import io.tenure.entry.LineParser;
-import io.tenure.entry.Operation;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.folder.Identity;
-import io.tenure.journal.Journal;
-import io.tenure.journal.JournalLimits;
 import io.tenure.raft.Entry;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,7 +21,7 @@ final class LogOnDisk implements AutoCloseable {
      *
      * @param node whose it is
      */
-    LogOnDisk(Path folder, Identity node) {
+    LogOnDisk(Path folder, DirectoryIdentity node) {
         journal = Journal.open(
                 disk,
                 folder.toString(),

@@ -1,9 +1,9 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.folder.Identity;
-import io.tenure.net.FreePorts;
-import io.tenure.node.TenureNode;
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
+import io.tenure.server.TenureNode;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,8 +39,8 @@ final class NodesInProcess implements AutoCloseable {
     }
 
     /** Who a node is, for its journal. */
-    static Identity identity(int id) {
-        return new Identity(CLUSTER, id);
+    static DirectoryIdentity identity(int id) {
+        return new DirectoryIdentity(CLUSTER, id);
     }
 
     /** The folder of a node in {@code folder}. */

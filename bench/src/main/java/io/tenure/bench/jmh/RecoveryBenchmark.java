@@ -1,9 +1,9 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.disk.FileDisk;
-import io.tenure.journal.Journal;
-import io.tenure.journal.JournalLimits;
 import io.tenure.raft.Entry;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

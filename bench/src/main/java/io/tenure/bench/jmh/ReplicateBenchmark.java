@@ -1,22 +1,22 @@
 package io.tenure.bench.jmh;
 
 import io.tenure.bench.process.Await;
-import io.tenure.entry.Format;
-import io.tenure.handoff.Bell;
-import io.tenure.handoff.Stage;
-import io.tenure.net.KnownPeers;
-import io.tenure.net.LinkListener;
-import io.tenure.net.Membership;
-import io.tenure.net.NettyStageRunner;
-import io.tenure.net.Network;
-import io.tenure.net.NodeIdentity;
-import io.tenure.net.PeerLinkLimits;
-import io.tenure.net.PeerLinks;
-import io.tenure.net.PeerServer;
-import io.tenure.peer.PeerInbox;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
+import io.tenure.cluster.Membership;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
+import io.tenure.stage.Stage;
+import io.tenure.stage.Wakeup;
+import io.tenure.storage.entry.Format;
+import io.tenure.transport.NettyStageRunner;
+import io.tenure.transport.Network;
+import io.tenure.transport.peer.PeerLinkLimits;
+import io.tenure.transport.peer.PeerLinks;
+import io.tenure.transport.peer.PeerServer;
 import java.net.BindException;
 import java.time.Duration;
 import java.util.List;
@@ -106,7 +106,7 @@ public class ReplicateBenchmark extends Forked {
 
     private void onReply() {
         if (left.decrementAndGet() == 0) {
-            here.ring();
+            here.wake();
         } else {
             leader.send(FOLLOWER, request);
         }
@@ -116,8 +116,8 @@ public class ReplicateBenchmark extends Forked {
     private final class Side implements Stage {
         private final Network network =
                 Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);
-        private final Bell bell = new Bell();
-        private final PeerInbox inbox = new PeerInbox(List.of(LEADER, FOLLOWER), 16, bell);
+        private final Wakeup wakeup = new Wakeup();
+        private final PeerInbox inbox = new PeerInbox(List.of(LEADER, FOLLOWER), 16, wakeup);
         private final PeerInbox.Receiver received;
         private final Membership membership;
         private final PeerServer server;
@@ -137,7 +137,7 @@ public class ReplicateBenchmark extends Forked {
             server.open(addresses.get(id));
             addresses.put(id, new HostPort("127.0.0.1", server.address().getPort()));
             runner = network.newRunner(here::fail);
-            bell.connect(runner);
+            wakeup.connect(runner);
             runner.start(this);
         }
 

@@ -1,20 +1,20 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.entry.Operation;
-import io.tenure.handoff.Answer;
-import io.tenure.handoff.Bell;
-import io.tenure.handoff.Inbox;
-import io.tenure.handoff.Query;
-import io.tenure.handoff.Reply;
-import io.tenure.handoff.Stage;
-import io.tenure.net.ClientRing;
-import io.tenure.net.Network;
-import io.tenure.net.Write;
-import io.tenure.node.StageThread;
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
+import io.tenure.gateway.ClientRing;
+import io.tenure.gateway.Write;
+import io.tenure.model.Query;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Outcome;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
+import io.tenure.stage.StageThread;
+import io.tenure.stage.Wakeup;
+import io.tenure.storage.entry.Operation;
+import io.tenure.transport.Network;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -52,8 +52,8 @@ public class RingHopBenchmark extends Forked {
     public int valueBytes;
 
     private final WaitingThread here = new WaitingThread();
-    private final Bell bell = new Bell();
-    private final Inbox<Answer> replies = new Inbox<>(2 * BATCH, here);
+    private final Wakeup wakeup = new Wakeup();
+    private final Inbox<Response> replies = new Inbox<>(2 * BATCH, here);
     private ClientRing ring;
     private final Write write = new Write();
     private Network network;
@@ -70,7 +70,7 @@ public class RingHopBenchmark extends Forked {
         if (threading == Settings.Threading.SHARED) {
             network = Network.open(task -> new Thread(task, "benchmark-network"), System::nanoTime, Runnable::run);
             var runner = network.newRunner(here::fail);
-            bell.connect(runner);
+            wakeup.connect(runner);
             runner.start(new Answering());
             stop = () -> {
                 runner.stop().join();
@@ -78,7 +78,7 @@ public class RingHopBenchmark extends Forked {
             };
         } else {
             StageThread thread = new StageThread(new Answering(), System::nanoTime, here::fail);
-            bell.connect(thread);
+            wakeup.connect(thread);
             thread.start();
             stop = thread::close;
         }
@@ -110,7 +110,7 @@ public class RingHopBenchmark extends Forked {
             if (!ring.offerWrite(i, write)) {
                 throw new IllegalStateException("the ring is full");
             }
-            bell.ring();
+            wakeup.wake();
         }
         here.awaitUntil(() -> {
             replies.drain(reply -> answered++, BATCH);

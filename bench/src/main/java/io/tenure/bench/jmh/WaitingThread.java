@@ -1,20 +1,20 @@
 package io.tenure.bench.jmh;
 
-import io.tenure.handoff.Doorbell;
+import io.tenure.stage.Wakeable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** The measuring thread as the consumer of a ring: it sleeps until the bell rings, as a stage's own thread does. */
-final class WaitingThread implements Doorbell {
+final class WaitingThread implements Wakeable {
     private static final long PATIENCE_SECONDS = 10;
 
     private final Semaphore bell = new Semaphore(0);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     @Override
-    public void ring() {
+    public void wake() {
         bell.release();
     }
 

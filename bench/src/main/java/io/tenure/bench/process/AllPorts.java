@@ -1,6 +1,6 @@
 package io.tenure.bench.process;
 
-import io.tenure.net.FreePorts;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.util.List;
 

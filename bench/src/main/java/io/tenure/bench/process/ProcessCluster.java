@@ -1,8 +1,8 @@
 package io.tenure.bench.process;
 
-import io.tenure.net.FreePorts;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

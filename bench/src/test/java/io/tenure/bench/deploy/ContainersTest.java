@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
-import io.tenure.node.settings.Settings;
+import io.tenure.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

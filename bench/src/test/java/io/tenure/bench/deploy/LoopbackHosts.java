@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
-import io.tenure.net.FreePorts;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

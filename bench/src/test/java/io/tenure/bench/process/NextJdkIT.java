@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
-import io.tenure.net.FreePorts;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

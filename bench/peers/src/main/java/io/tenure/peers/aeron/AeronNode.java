@@ -8,7 +8,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.tenure.bench.compare.Line;
+import io.tenure.bench.measure.compare.Line;
 import io.tenure.peers.Layout;
 import java.io.File;
 import java.util.concurrent.CountDownLatch;

@@ -6,7 +6,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
-import io.tenure.bench.Target;
+import io.tenure.bench.load.Target;
 import io.tenure.peers.KeyValue;
 import io.tenure.peers.Layout;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.Layout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.KeyValue;
 import io.tenure.peers.Layout;
 import io.tenure.peers.NotDoneException;

@@ -1,7 +1,7 @@
 package io.tenure.peers.jraft;
 
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.Layout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;

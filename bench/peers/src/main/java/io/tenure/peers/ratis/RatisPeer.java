@@ -1,6 +1,6 @@
 package io.tenure.peers.ratis;
 
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.Layout;
 import io.tenure.peers.PeerSystem;
 import io.tenure.peers.Versions;

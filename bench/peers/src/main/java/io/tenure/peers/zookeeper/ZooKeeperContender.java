@@ -1,6 +1,6 @@
 package io.tenure.peers.zookeeper;
 
-import io.tenure.bench.compare.Contender;
+import io.tenure.bench.measure.compare.Contender;
 import io.tenure.peers.Layout;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,0 +1,265 @@
+package io.tenure.bench.fault.transactions;
+
+import io.tenure.bench.fault.failover.Judgement;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.process.LogLine;
+import io.tenure.bench.process.LogText;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.history.History;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Loads side by side, on keys of their own: a counter, two locks, two keys that change together, and deletes and compare-and-set on a few keys; and watchers of them all. One thread controls it.
+ */
+public final class MixedLoad implements AutoCloseable {
+    private static final String PREFIX = "tx-";
+    private static final int CLIENTS = 4;
+    private static final int ADDERS = 16;
+    private static final int READERS = 8;
+    private static final int LEASE_READERS = 2;
+    private static final int REGISTERS = 3;
+    /** A reader whose node is gone waits no longer, and comes back soon after it. */
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration AFTER_REFUSAL = Duration.ofMillis(10);
+
+    private final ProcessCluster cluster;
+    private final Duration pause;
+    private final Duration patience;
+    private final Violations violations = new Violations();
+    private final Counter counter = new Counter(PREFIX + "counter", violations);
+    private final Register lock = new Register(PREFIX + "lock", violations);
+    private final List<Register> registers = new ArrayList<>();
+    private final Twins twins;
+    private final Fencing fencing = new Fencing(PREFIX, violations);
+    private final List<TenureClient> writers = new ArrayList<>();
+    private final List<TenureClient> readers = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean stopping;
+    /** Null before the start. */
+    private Following following;
+
+    private interface Turn {
+        void take() throws InterruptedException;
+    }
+
+    /**
+     * Prepares.
+     *
+     * @param pause of each thread between two turns, on average
+     * @param patience with the cluster, at the start and at the end
+     */
+    public MixedLoad(ProcessCluster cluster, Duration pause, Duration patience) {
+        this.cluster = cluster;
+        this.pause = pause;
+        this.patience = patience;
+        twins = new Twins(PREFIX, cluster.ids().size(), violations);
+        for (int i = 0; i < REGISTERS; i++) {
+            registers.add(new Register(PREFIX + "key" + i, violations));
+        }
+    }
+
+    /**
+     * Has the cluster switch formats, and begins. All nodes must be running.
+     *
+     * @param writing how the clients that write reach them
+     */
+    public void start(ClientOptions writing) throws InterruptedException {
+        for (int i = 0; i < CLIENTS; i++) {
+            TenureClient client = TenureClient.connect(writing);
+            writers.add(client);
+            // A client that knows the ids of all nodes follows no hint to an address that leads past a relay.
+            await(
+                    "an answer of every node",
+                    () -> client.status().nodes().stream()
+                            .allMatch(node -> node.report().isPresent()));
+        }
+        await("the format upgrade", this::takesTransactions);
+        following = new Following(PREFIX, cluster, writers.get(0), violations);
+        for (int i = 0; i < ADDERS; i++) {
+            TenureClient client = writers.get(i % CLIENTS);
+            repeat("adder", () -> counter.add(client, List.of()));
+        }
+        Locking locking = new Locking(lock, violations);
+        for (int i = 0; i < CLIENTS; i++) {
+            int owner = i;
+            TenureClient client = writers.get(i);
+            repeat("locker", () -> locking.tryOnce(client, owner));
+            repeat("raiser", () -> twins.raise(client));
+            repeat(
+                    "changer",
+                    () -> registers
+                            .get(ThreadLocalRandom.current().nextInt(REGISTERS))
+                            .askAnything(client));
+        }
+        startReaders();
+        for (TenureClient client : writers.subList(0, 2)) {
+            repeat("owner", () -> fencing.own(writing, client));
+        }
+        repeat("watcher", () -> following.watch(readers));
+        repeat("viewer", following::compareView);
+    }
+
+    private boolean takesTransactions() {
+        try {
+            return writers.get(0).add(PREFIX + "begun", 1).held();
+        } catch (InvalidRequestException | NotDoneException | OutcomeUnknownException e) {
+            return false; // The leader has not yet heard what every node can do.
+        }
+    }
+
+    private void startReaders() {
+        for (int id : cluster.ids()) {
+            readers.add(
+                    TenureClient.connect(ClientOptions.of(cluster.address(id)).withTimeout(READ_TIMEOUT)));
+        }
+        for (int i = 0; i < Math.max(READERS, LEASE_READERS + readers.size()); i++) {
+            TenureClient client = i < LEASE_READERS ? writers.get(i) : readers.get(i % readers.size());
+            ReadOptions how = ReadOptions.of(i < LEASE_READERS ? ReadMode.LEASE : ReadMode.FOLLOWER);
+            repeat("reader", () -> twins.look(client, how));
+        }
+    }
+
+    private void repeat(String name, Turn turn) {
+        Thread thread = new Thread(() -> takeTurns(turn), name + "-" + threads.size());
+        thread.setUncaughtExceptionHandler((ended, error) -> violations.add(ended.getName() + " ended with " + error));
+        thread.setDaemon(true);
+        threads.add(thread);
+        thread.start();
+    }
+
+    private void takeTurns(Turn turn) {
+        try {
+            while (!stopping) {
+                try {
+                    turn.take();
+                } catch (NotDoneException e) {
+                    Await.pause(AFTER_REFUSAL); // Of a read: writes note their own.
+                }
+                Await.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(2 * pause.toNanos() + 1)));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until each load has had another write acknowledged, and all nodes have answered a read: idle loads prove nothing. */
+    void awaitProgress() throws InterruptedException {
+        long added = counter.done();
+        long locked = lock.changes();
+        long raised = twins.counter().done();
+        long changed = changes();
+        await("an addition", () -> counter.done() > added);
+        await("a change of the lock", () -> lock.changes() > locked);
+        await("a transaction", () -> twins.counter().done() > raised);
+        await("a conditional write", () -> changes() > changed);
+        await("a read at every node", () -> cluster.ids().stream().allMatch(twins::wasReadAt));
+    }
+
+    private long changes() {
+        return registers.stream().mapToLong(Register::changes).sum();
+    }
+
+    private void await(String what, BooleanSupplier condition) throws InterruptedException {
+        Await.await(
+                patience,
+                () -> (isViolated() || condition.getAsBoolean()) ? Boolean.TRUE : null,
+                () -> what + ". " + cluster.describe());
+    }
+
+    Counter counter() {
+        return counter;
+    }
+
+    boolean isViolated() {
+        return !violations.list().isEmpty();
+    }
+
+    /** Sees that all loads still get on, ends them, and reads the counters. */
+    public void stop() throws InterruptedException {
+        try {
+            awaitProgress();
+        } catch (IllegalStateException e) {
+            violations.add(e.getMessage());
+        }
+        stopping = true;
+        for (Thread thread : threads) {
+            thread.join(); // Every call has a time-out.
+        }
+        try {
+            counter.readTotal(writers.get(0));
+            twins.counter().readTotal(writers.get(0));
+            await("the expiry of the lock", () -> fencing.isFree(writers.get(0)));
+            following.finish();
+        } catch (NotDoneException | IllegalStateException e) {
+            violations.add("the last state can't be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * After the stop: all that {@link Judgement} finds, and what is wrong with these loads.
+     *
+     * @param history of all that others wrote
+     */
+    public List<String> problems(LogArchive archive, History history) throws IOException, InterruptedException {
+        Predicate<String> isOwnKey = key -> key.startsWith(PREFIX) || key.startsWith(Fencing.QUEUE_PREFIX);
+        return Judgement.problems(cluster, archive, history, patience, isOwnKey, this::judge);
+    }
+
+    private List<String> judge(LogText log) {
+        Map<String, List<Version>> versions = new HashMap<>();
+        long index = log.firstIndex();
+        for (String line : log.lines()) {
+            for (LogLine.Effect effect : LogLine.effectsOf(line)) {
+                if (effect.key().startsWith(PREFIX)) {
+                    versions.computeIfAbsent(effect.key(), key -> new ArrayList<>())
+                            .add(new Version(index, effect.value()));
+                }
+            }
+            index++;
+        }
+        counter.judge(versions);
+        lock.judge(versions);
+        twins.judge(versions);
+        fencing.judge(versions);
+        if (following != null) {
+            following.judge(versions);
+        }
+        registers.forEach(register -> register.judge(versions));
+        return violations.list();
+    }
+
+    /** After the stop: what was done, a line for each key. */
+    public List<String> summary() {
+        List<String> lines = new ArrayList<>(
+                List.of(counter.summary(), lock.summary(), twins.summary(), fencing.summary(), following.summary()));
+        registers.forEach(register -> lines.add(register.summary()));
+        return lines;
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        if (following != null) {
+            following.close();
+        }
+        writers.forEach(TenureClient::close);
+        readers.forEach(TenureClient::close);
+    }
+}

@@ -1,0 +1,319 @@
+package io.tenure.bench.load;
+
+import io.tenure.history.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Issues operations as planned and records what becomes of them. A closed loop issues on the threads that complete the
+ * operations before; an open loop has a thread of its own that keeps the pace. Latencies of an open loop count from the
+ * intended time, whatever held an operation up, so that a stall is seen by each operation that it would have hit, those that
+ * still wait when it is to stop included.
+ */
+public final class Load {
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
+    /** How long an open loop goes on issuing what was due before it was to stop: a pace that is too much for the store piles up. */
+    private static final Duration CATCHING_UP_MAX = Duration.ofSeconds(10);
+
+    private final LoadPlan plan;
+    private final Keys keys;
+    /** Of compare-and-set: what was last heard of each key. */
+    private final AtomicLongArray revisions;
+
+    private final List<Client> clients = new ArrayList<>();
+    private final Latencies latencies;
+    private final Consumer<Operation> history;
+    private final Executor later =
+            CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS);
+
+    private final LongAdder done = new LongAdder();
+    private final LongAdder conflicts = new LongAdder();
+    private final LongAdder errors = new LongAdder();
+    private final LongAdder unknown = new LongAdder();
+    private final LongAdder heldUp = new LongAdder();
+    private final LongAdder notIssued = new LongAdder();
+    private final AtomicReference<Throwable> firstError = new AtomicReference<>();
+    private final AtomicReference<Throwable> invalid = new AtomicReference<>();
+
+    private final Semaphore permits;
+    private final CountDownLatch slotsAtWork;
+    private Thread pacer;
+    /** Read only once stopping is seen. */
+    private long stoppedAtNanos;
+
+    private volatile boolean stopping;
+
+    /** One client of the store and its name in the history. */
+    private record Client(Target target, String name, Values values) {}
+
+    /**
+     * Prepares a load whose clients are called c1, c2 and so on.
+     *
+     * @param targets the clients, at least one; operations are spread evenly
+     * @param latencies takes the latency of each operation that succeeded
+     * @param history takes each operation once its outcome is settled, on any thread
+     */
+    public Load(LoadPlan plan, List<? extends Target> targets, Latencies latencies, Consumer<Operation> history) {
+        this(plan, targets, "c", latencies, history);
+    }
+
+    /**
+     * The same with other names, for several loads of one history.
+     *
+     * @param clientPrefix what stands before the number of a client
+     */
+    public Load(
+            LoadPlan plan,
+            List<? extends Target> targets,
+            String clientPrefix,
+            Latencies latencies,
+            Consumer<Operation> history) {
+        this.plan = plan;
+        this.keys = new Keys(plan);
+        this.revisions = new AtomicLongArray(plan.workload() == Workload.CAS ? plan.keys() : 0);
+        this.latencies = latencies;
+        this.history = history;
+        for (Target target : targets) {
+            String name = clientPrefix + (clients.size() + 1);
+            clients.add(new Client(target, name, new Values(name, plan)));
+        }
+        permits = new Semaphore(plan.outstanding());
+        slotsAtWork = new CountDownLatch(plan.isOpenLoop() ? 0 : plan.outstanding());
+    }
+
+    /**
+     * Before a load of compare-and-set, tries each key once; else does nothing. Without it a slow store would spend its whole window on
+     * first conflicts.
+     *
+     * @throws CompletionException with the first failure
+     */
+    public void learnRevisions() throws InterruptedException {
+        Preload.each(
+                revisions.length(),
+                number -> {
+                    Client client = clients.get(number % clients.size());
+                    return compareAndSet(client.target, number, keys.name(number), client.values.next());
+                },
+                invokeNanos -> {});
+    }
+
+    /** Begins. */
+    public void start() {
+        if (plan.isOpenLoop()) {
+            pacer = new Thread(this::keepPace, "pacer");
+            pacer.setDaemon(true);
+            pacer.start();
+        } else {
+            for (int i = 0; i < plan.outstanding(); i++) {
+                new Slot(clients.get(i % clients.size())).next();
+            }
+        }
+    }
+
+    /**
+     * Issues nothing more, but what was due in an open loop, and waits for what is under way. What can't be issued in 10 s is given
+     * up, and its latency counts as what it has waited.
+     *
+     * @return whether everything that was issued has its outcome
+     */
+    public boolean stop(Duration patience) throws InterruptedException {
+        stoppedAtNanos = System.nanoTime();
+        stopping = true;
+        if (!plan.isOpenLoop()) {
+            return slotsAtWork.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        LockSupport.unpark(pacer);
+        pacer.join(Math.min(patience.toMillis(), CATCHING_UP_MAX.toMillis()));
+        pacer.interrupt();
+        pacer.join(patience.toMillis());
+        return !pacer.isAlive() && permits.tryAcquire(plan.outstanding(), patience.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Operations that succeeded, since the start. */
+    public long done() {
+        return done.sum();
+    }
+
+    /** Writes that did not hold, since the start: neither done nor errors. */
+    public long conflicts() {
+        return conflicts.sum();
+    }
+
+    /** Operations that are certainly not done, since the start. */
+    public long errors() {
+        return errors.sum();
+    }
+
+    /** Operations that may or may not be done, since the start. */
+    public long unknown() {
+        return unknown.sum();
+    }
+
+    /** Operations of an open loop that had to wait, as no more may be under way. */
+    public long heldUp() {
+        return heldUp.sum();
+    }
+
+    /** Operations that were due before the stop, and could not be issued in time after it; no client saw an error of them. */
+    public long notIssued() {
+        return notIssued.sum();
+    }
+
+    /** The first failure of any kind, or null. */
+    public Throwable firstError() {
+        return firstError.get();
+    }
+
+    /** Why the store refuses such operations for good, or null. */
+    public Throwable invalid() {
+        return invalid.get();
+    }
+
+    private void keepPace() {
+        long start = System.nanoTime();
+        double intervalNanos = TimeUnit.SECONDS.toNanos(1) / plan.opsPerSecond();
+        boolean isGivenUp = false;
+        for (long i = 0; ; i++) {
+            long intended = start + (long) (i * intervalNanos);
+            for (long wait = intended - System.nanoTime(); wait > 0 && !stopping; wait = intended - System.nanoTime()) {
+                LockSupport.parkNanos(wait);
+            }
+            if (stopping && intended - stoppedAtNanos > 0) {
+                return;
+            }
+            isGivenUp = isGivenUp || !awaitPermit();
+            if (isGivenUp) {
+                latencies.recordGivenUp(intended, System.nanoTime());
+                notIssued.increment();
+            } else {
+                issue(clients.get((int) (i % clients.size())), intended, succeeded -> permits.release());
+            }
+        }
+    }
+
+    private boolean awaitPermit() {
+        if (!Thread.currentThread().isInterrupted() && permits.tryAcquire()) {
+            return true;
+        }
+        heldUp.increment();
+        try {
+            permits.acquire();
+            return true;
+        } catch (InterruptedException e) {
+            return false; // Only stop() interrupts, when it has waited for long enough.
+        }
+    }
+
+    /** One operation after the other. */
+    private final class Slot {
+        private final Client client;
+        private final AtomicInteger due = new AtomicInteger();
+
+        Slot(Client client) {
+            this.client = client;
+        }
+
+        /** Issues the next operation; a loop rather than a recursion if it ends at once. */
+        void next() {
+            if (due.getAndIncrement() > 0) {
+                return;
+            }
+            do {
+                if (stopping) {
+                    slotsAtWork.countDown();
+                } else {
+                    issue(client, System.nanoTime(), succeeded -> {
+                        if (succeeded) {
+                            next();
+                        } else {
+                            later.execute(this::next);
+                        }
+                    });
+                }
+            } while (due.decrementAndGet() > 0);
+        }
+    }
+
+    private void issue(Client client, long intended, Consumer<Boolean> ended) {
+        int number = keys.pick();
+        String key = keys.name(number);
+        boolean write = plan.workload().isWrite(ThreadLocalRandom.current().nextDouble());
+        String written = write ? client.values.next() : null;
+        long invoke = System.nanoTime();
+        CompletableFuture<?> future = ask(client.target, number, key, written);
+        var unused = future.whenComplete((answer, error) -> {
+            if (answer instanceof Target.Judged evaluated && !evaluated.held()) {
+                conflicts.increment();
+                ended.accept(true); // No reason to pause.
+                return;
+            }
+            long returned = System.nanoTime();
+            Operation.Outcome outcome = outcome(client.target, error);
+            if (outcome == Operation.Outcome.OK) {
+                latencies.record(intended, returned, plan.isOpenLoop());
+            }
+            history.accept(new Operation(
+                    key,
+                    write ? Operation.Kind.WRITE : Operation.Kind.READ,
+                    write ? written : (String) answer,
+                    invoke,
+                    outcome == Operation.Outcome.UNKNOWN ? Operation.NEVER : returned,
+                    outcome,
+                    client.name));
+            ended.accept(outcome == Operation.Outcome.OK);
+        });
+    }
+
+    /** Writes, or reads if there is nothing to write. A client that throws instead must not end the slot that it is asked by. */
+    private CompletableFuture<?> ask(Target target, int number, String key, String written) {
+        try {
+            return switch (plan.workload()) {
+                case CAS -> compareAndSet(target, number, key, written);
+                case ADD -> target.increment(key);
+                case SET, GET, MIXED, MOSTLY_GET -> written != null ? target.set(key, written) : target.get(key);
+            };
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<Target.Judged> compareAndSet(Target target, int number, String key, String value) {
+        return target.compareAndSet(key, revisions.get(number), value).thenApply(evaluated -> {
+            revisions.set(number, evaluated.revision());
+            return evaluated;
+        });
+    }
+
+    private Operation.Outcome outcome(Target target, Throwable error) {
+        if (error == null) {
+            done.increment();
+            return Operation.Outcome.OK;
+        }
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        firstError.compareAndSet(null, cause);
+        Target.Failure failure = target.failure(cause);
+        if (failure == Target.Failure.UNKNOWN) {
+            unknown.increment();
+            return Operation.Outcome.UNKNOWN;
+        }
+        if (failure == Target.Failure.INVALID) {
+            invalid.compareAndSet(null, cause);
+        }
+        errors.increment();
+        return Operation.Outcome.FAIL;
+    }
+}

@@ -1,0 +1,57 @@
+package io.tenure.bench.load;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+
+/** Gives each key of a plan a value, so that reads find something. */
+public final class Preload {
+    private static final int OUTSTANDING = 256;
+
+    private Preload() {}
+
+    /**
+     * Writes every key once.
+     *
+     * @throws CompletionException with the first failure
+     */
+    public static void run(LoadPlan plan, List<? extends Target> targets) throws InterruptedException {
+        run(plan, targets, invokeNanos -> {});
+    }
+
+    /** The same; at the end of each write {@code ended} is told when it began, on any thread. */
+    public static void run(LoadPlan plan, List<? extends Target> targets, LongConsumer ended)
+            throws InterruptedException {
+        Keys keys = new Keys(plan);
+        Values values = new Values("preload", plan);
+        each(plan.keys(), i -> targets.get(i % targets.size()).set(keys.name(i), values.next()), ended);
+    }
+
+    /** The same for any writes, one for each number below {@code count}. */
+    public static void each(int count, IntFunction<CompletableFuture<?>> write, LongConsumer ended)
+            throws InterruptedException {
+        Semaphore permits = new Semaphore(OUTSTANDING);
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        for (int i = 0; i < count && failure.get() == null; i++) {
+            permits.acquire();
+            long invokeNanos = System.nanoTime();
+            CompletableFuture<?> written = write.apply(i);
+            var unused = written.whenComplete((answer, error) -> {
+                if (error != null) {
+                    failure.compareAndSet(null, error);
+                }
+                ended.accept(invokeNanos);
+                permits.release();
+            });
+        }
+        permits.acquire(OUTSTANDING);
+        Throwable error = failure.get();
+        if (error != null) {
+            throw error instanceof CompletionException completion ? completion : new CompletionException(error);
+        }
+    }
+}

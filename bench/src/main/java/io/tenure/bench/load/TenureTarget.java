@@ -1,0 +1,86 @@
+package io.tenure.bench.load;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.Condition;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.WriteResult;
+import java.util.concurrent.CompletableFuture;
+
+/** A cluster of ours, through the SDK as everybody uses it. */
+public final class TenureTarget implements Target {
+    private final TenureClient client;
+    private final ReadOptions reads;
+
+    private TenureTarget(TenureClient client, ReadOptions reads) {
+        this.client = client;
+        this.reads = reads;
+    }
+
+    /** Makes a client of the cluster with these client addresses, {@code "host:port,host:port"}. */
+    public static TenureTarget connect(String addresses) {
+        return connect(addresses, ReadOptions.of(ReadMode.LEASE));
+    }
+
+    /** The same, reading in this way. */
+    static TenureTarget connect(String addresses, ReadOptions reads) {
+        return of(TenureClient.connect(ClientOptions.of(addresses)), reads);
+    }
+
+    /** Makes one of a client, which it closes, and which reads in this way. */
+    public static TenureTarget of(TenureClient client, ReadOptions reads) {
+        return new TenureTarget(client, reads);
+    }
+
+    /** One more, on the same thread. */
+    public TenureTarget connectAnother(String addresses) {
+        return of(client.connectAnother(ClientOptions.of(addresses)), reads);
+    }
+
+    @Override
+    public CompletableFuture<?> set(String key, String value) {
+        return client.setAsync(key, value);
+    }
+
+    @Override
+    public CompletableFuture<String> get(String key) {
+        return client.readAsync(key, reads).thenApply(result -> result.value().orElse(null));
+    }
+
+    @Override
+    public CompletableFuture<Judged> compareAndSet(String key, long revision, String value) {
+        return client.setAsync(key, value, Condition.hasRevision(key, revision)).thenApply(TenureTarget::judged);
+    }
+
+    @Override
+    public CompletableFuture<Judged> increment(String key) {
+        return client.addAsync(key, 1).thenApply(TenureTarget::judged);
+    }
+
+    private static Judged judged(WriteResult result) {
+        return new Judged(
+                result.held(),
+                result.conflict().isPresent() ? result.conflict().get().found().revision() : result.revision());
+    }
+
+    /** Deletes; completes with whether there was something. */
+    public CompletableFuture<Boolean> delete(String key) {
+        return client.deleteAsync(key).thenApply(WriteResult::changed);
+    }
+
+    @Override
+    public Failure failure(Throwable error) {
+        if (error instanceof OutcomeUnknownException) {
+            return Failure.UNKNOWN;
+        }
+        return error instanceof InvalidRequestException ? Failure.INVALID : Failure.NOT_DONE;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

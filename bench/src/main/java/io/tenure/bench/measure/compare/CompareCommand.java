@@ -1,0 +1,220 @@
+package io.tenure.bench.measure.compare;
+
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.Folders;
+import io.tenure.bench.process.JvmOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code bench.jar compare}; {@code bench/compare.sh} builds what it needs and starts it. */
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures Tenure and other systems side by side: three processes each, the same loads, the same durability,"
+                    + " interleaved over rounds. Writes compare.md, compare.json and compare.png after each round.",
+            "A system that can't be run is named with the reason, and the others go on.",
+            "Redis has a comparison of its own: bench/compare.sh --redis --help."
+        })
+public final class CompareCommand implements Callable<Integer> {
+    /** Of the JVMs of a comparison, unless others are asked for. */
+    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.metaspace();
+
+    private static final int STEADY_WINDOW_FACTOR = 3;
+    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+
+    @Option(names = "--rounds", paramLabel = "N", description = "how often everything is measured (${DEFAULT-VALUE})")
+    private int rounds = 3;
+
+    @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
+    private double seconds = 10;
+
+    @Option(
+            names = "--steady-seconds",
+            paramLabel = "S",
+            description =
+                    "window of O2000, O12000 and O50000 (three times --seconds). In a short window, one snapshot or full"
+                            + " collection more or less decides p99")
+    private Double steadySeconds;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "S",
+            description =
+                    "seconds of writes, few and many at once, before all windows, for compilers and caches (${DEFAULT-VALUE})")
+    private double settleSeconds = 90;
+
+    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    private double warmupSeconds = 5;
+
+    @Option(
+            names = "--systems",
+            paramLabel = "A,B,...",
+            split = ",",
+            description =
+                    "tenure, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (these); jraft-quorum, tenure-dedicated,"
+                            + " tenure-before. One that is named twice is measured twice a round")
+    private List<String> systems = Systems.ALL;
+
+    @Option(
+            names = "--before",
+            paramLabel = "FILE",
+            description = "node.jar of an earlier build, measured as tenure-before")
+    private Path before;
+
+    @Option(
+            names = "--workloads",
+            paramLabel = "A,B,...",
+            split = ",",
+            description = "COLD, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER (all)")
+    private List<Line> lines = List.of(Line.values());
+
+    @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")
+    private int kills = 2;
+
+    @Option(names = "--preload", paramLabel = "N", description = "keys written before measuring (${DEFAULT-VALUE})")
+    private int preload = Driver.KEYS;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "where the results go (bench/target/results)")
+    private Path out;
+
+    @Option(names = "--data", paramLabel = "DIR", description = "disk for the nodes' files (bench/target)")
+    private Path data;
+
+    @Option(
+            names = "--jvm-options",
+            paramLabel = "OPTIONS",
+            description = "of all JVMs, nodes and clients (${DEFAULT-VALUE})")
+    private String jvmOptions = JVM_OPTIONS;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        check();
+        Path node = ClusterPlan.nodeJarOfThisBuild();
+        Path root = node.resolve("../../..").normalize();
+        Path bench = Path.of(URI.create(CompareCommand.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
+        if (!Files.isRegularFile(node) || !Files.isRegularFile(bench)) {
+            throw new IOException("node.jar or bench.jar is missing; build them with: mvn package -DskipTests");
+        }
+        Path disk = data != null ? data : bench.getParent();
+        refuseMemory(disk);
+        Path folder = Files.createTempDirectory(disk.toAbsolutePath(), "compare-");
+        Thread tidying = new Thread(() -> tidyUpQuietly(folder), "tidy-up");
+        Runtime.getRuntime().addShutdownHook(tidying);
+        try {
+            List<String> options = List.of(jvmOptions.strip().split("\\s+"));
+            Map<String, String> machine = Machine.describe(folder, root);
+            machine.put(
+                    "JVM options of nodes and clients",
+                    String.join(" ", options) + "; a system's own stand with its settings");
+            ComparisonPlan plan = new ComparisonPlan(
+                    rounds,
+                    settleSeconds,
+                    warmupSeconds,
+                    seconds,
+                    steadySeconds != null ? steadySeconds : STEADY_WINDOW_FACTOR * seconds,
+                    preload,
+                    kills,
+                    allSystems(),
+                    lines,
+                    folder);
+            Systems programs = new Systems(
+                    node,
+                    before == null ? null : before.toAbsolutePath(),
+                    bench,
+                    root.resolve("bench/peers/target/peers.jar"),
+                    options);
+            Path to = out != null ? out : root.resolve("bench/target/results");
+            Results results = new Comparison(plan, programs, CompareCommand::tell)
+                    .run((done, soFar) -> write(to, soFar, plan.withRounds(done), machine));
+            System.out.println(Files.readString(to.resolve("compare.md")));
+            return results.samples().isEmpty() ? 1 : 0;
+        } finally {
+            ShutdownHooks.remove(tidying);
+            Folders.remove(folder);
+        }
+    }
+
+    private List<String> allSystems() {
+        List<String> names = new ArrayList<>(systems);
+        if (before != null && !names.contains(Systems.BEFORE)) {
+            names.add(names.indexOf(Systems.TENURE) + 1, Systems.BEFORE);
+        }
+        return names;
+    }
+
+    private void check() {
+        if (before == null && systems.contains(Systems.BEFORE)) {
+            throw usage(Systems.BEFORE + " needs --before FILE, the node.jar of an earlier build");
+        }
+        if (before != null && !Files.isRegularFile(before)) {
+            throw usage("--before " + before + " is no file; it takes the node.jar of an earlier build");
+        }
+        if (rounds < 1 || kills < 1 || preload < 1) {
+            throw usage("--rounds, --kills and --preload must be at least 1");
+        }
+        if (!(seconds > 0) || !(warmupSeconds >= 0) || !(settleSeconds >= 0)) {
+            throw usage("--seconds must be greater than 0, --warmup and --settle not negative");
+        }
+        if (steadySeconds != null && !(steadySeconds > 0)) {
+            throw usage("--steady-seconds must be greater than 0");
+        }
+    }
+
+    private void refuseMemory(Path disk) throws IOException {
+        String wrong = Folders.wrongWithDisk(disk, "--data");
+        if (!wrong.isEmpty()) {
+            throw usage(wrong);
+        }
+    }
+
+    private static void write(Path folder, Results results, ComparisonPlan plan, Map<String, String> machine)
+            throws IOException {
+        Files.createDirectories(folder);
+        String page = MarkdownReport.of(results, plan, machine, "compare.png");
+        Files.writeString(folder.resolve("compare.md"), page);
+        Files.writeString(folder.resolve("compare.json"), JsonReport.of(results, plan, machine));
+        ComparisonChart.write(folder.resolve("compare.png"), results);
+    }
+
+    /** Tells of progress, with the time of day. */
+    public static void tell(String line) {
+        System.err.println(LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + " " + line);
+    }
+
+    /** For a shutdown hook: removes the folder of the nodes, or says that it could not. */
+    public static void tidyUpQuietly(Path folder) {
+        try {
+            Folders.remove(folder);
+        } catch (IOException e) {
+            System.err.println("compare: " + folder + " is left over: " + e.getMessage());
+        }
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

@@ -1,0 +1,66 @@
+package io.tenure.bench.measure.compare;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What a comparison consists of.
+ *
+ * @param rounds how often everything is measured; each time on fresh nodes and empty folders
+ * @param settleSeconds of full load before anything is measured, in which compilers do most of their work
+ * @param warmupSeconds of each load, before its window
+ * @param seconds length of each load's window
+ * @param steadySeconds length of the window of a load at a steady rate
+ * @param preload keys that are written before anything is measured
+ * @param kills leaders killed in each round
+ * @param systems names, in the order of the first round
+ * @param lines what is measured
+ * @param folder for the nodes' files, on the disk in question
+ */
+record ComparisonPlan(
+        int rounds,
+        double settleSeconds,
+        double warmupSeconds,
+        double seconds,
+        double steadySeconds,
+        int preload,
+        int kills,
+        List<String> systems,
+        List<Line> lines,
+        Path folder) {
+    /** Window of {@link Line#COLD}. */
+    static final int COLD_SECONDS = 20;
+
+    ComparisonPlan {
+        systems = List.copyOf(systems);
+        // Some go by the figures of earlier ones.
+        lines = lines.stream().distinct().sorted().toList();
+    }
+
+    /** The floors, then the systems: backwards in every second round, so that a machine's drift favours none. */
+    List<String> order(int round) {
+        List<String> names = new ArrayList<>(systems);
+        if (round % 2 == 0) {
+            Collections.reverse(names);
+        }
+        names.addAll(0, List.of(Systems.ECHO, Systems.FORCING_ECHO));
+        names.removeIf(name -> lines.stream().noneMatch(line -> Systems.runs(name, line)));
+        return names;
+    }
+
+    /** How long a load is measured. */
+    double windowSeconds(Line line) {
+        if (line == Line.COLD) {
+            return COLD_SECONDS;
+        }
+        return line.opsPerSecond() > 0 ? steadySeconds : seconds;
+    }
+
+    /** The same with another number of rounds. */
+    ComparisonPlan withRounds(int count) {
+        return new ComparisonPlan(
+                count, settleSeconds, warmupSeconds, seconds, steadySeconds, preload, kills, systems, lines, folder);
+    }
+}

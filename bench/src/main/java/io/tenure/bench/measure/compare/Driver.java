@@ -1,0 +1,311 @@
+package io.tenure.bench.measure.compare;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tenure.bench.fault.failover.Outage;
+import io.tenure.bench.load.KeyDistribution;
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.Preload;
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
+import io.tenure.history.Operation;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.HdrHistogram.Histogram;
+
+/**
+ * The client's side of a comparison, in a process of its own: reads orders, a line each, and answers each with a line of
+ * JSON, {@code {"error":...}} if it could not be carried out. Orders: {@code ready SECONDS}, {@code preload KEYS}, {@code settle SECONDS [CLIENTS]},
+ * {@code load SET|GET|CAS OUTSTANDING WARMUP SECONDS [PER-SECOND CLIENTS]}, {@code outage-begin OUTSTANDING}, {@code outage-reset},
+ * {@code outage-end}, {@code leader}. A load also says {@code {"event":"open"}} and {@code {"event":"close"}} when its
+ * measured window does. The end of input ends it. One thread.
+ */
+public final class Driver {
+    /** Keys that are written and read. */
+    public static final int KEYS = 100_000;
+    /** Length of keys. */
+    public static final int KEY_BYTES = 16;
+    /** Length of values. */
+    public static final int VALUE_BYTES = 100;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final double SETTLE_CYCLE_SECONDS = 10;
+    private static final double SETTLE_SHARE_OF_MANY = 0.15;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration COLLECT_EVERY = Duration.ofSeconds(1);
+    private static final Duration ATTEMPT = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
+
+    private final Contender contender;
+    private final BufferedReader orders;
+    private final PrintStream answers;
+
+    private Load outageLoad;
+    private final Outage outage = new Outage();
+
+    /** Prepares; the contender stays the caller's. */
+    public Driver(Contender contender, BufferedReader orders, PrintStream answers) {
+        this.contender = contender;
+        this.orders = orders;
+        this.answers = answers;
+    }
+
+    /** Carries out orders until there are no more. */
+    public void serve() throws IOException, InterruptedException {
+        for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+            ObjectNode answer;
+            try {
+                answer = carryOut(order.strip().split(" "));
+            } catch (CompletionException | ExecutionException e) {
+                answer = failure(e.getCause());
+            } catch (IllegalStateException | IOException | TimeoutException e) {
+                answer = failure(e);
+            }
+            say(answer);
+        }
+    }
+
+    private static ObjectNode failure(Throwable error) {
+        String message = error.getMessage() == null ? error.toString() : error.getMessage();
+        return JSON.createObjectNode().put("error", message);
+    }
+
+    private void say(ObjectNode answer) {
+        answers.println(answer);
+        answers.flush();
+    }
+
+    private ObjectNode carryOut(String[] order)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        return switch (order[0]) {
+            case "ready" -> ready(Duration.ofSeconds(Long.parseLong(order[1])));
+            case "preload" -> preload(Integer.parseInt(order[1]));
+            case "settle" -> settle(Double.parseDouble(order[1]), order.length > 2 ? Integer.parseInt(order[2]) : 1);
+            case "load" -> load(order);
+            case "outage-begin" -> beginOutage(Integer.parseInt(order[1]));
+            case "outage-reset" -> resetOutage();
+            case "outage-end" -> endOutage();
+            case "leader" -> JSON.createObjectNode().put("leader", contender.leader());
+            default -> throw new IllegalStateException("no such order: " + String.join(" ", order));
+        };
+    }
+
+    static LoadPlan plan(Workload workload, int outstanding) {
+        return plan(workload, outstanding, 0);
+    }
+
+    private static LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
+        return new LoadPlan(
+                workload,
+                outstanding,
+                opsPerSecond,
+                KEYS,
+                KeyDistribution.UNIFORM,
+                "key-",
+                KEY_BYTES,
+                VALUE_BYTES,
+                false);
+    }
+
+    private ObjectNode ready(Duration patience) throws InterruptedException, ExecutionException, TimeoutException {
+        long start = System.nanoTime();
+        awaitReady(contender, patience);
+        return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
+    }
+
+    /** Ready is who has acknowledged a write and read it back. */
+    private static void awaitReady(Target client, Duration patience)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            try {
+                client.set("ready", "yes").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
+                String found = client.get("ready").get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
+                if (!"yes".equals(found)) {
+                    throw new IllegalStateException("what was written is not read back, but " + found);
+                }
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Await.pause(BETWEEN_ATTEMPTS);
+            }
+        }
+    }
+
+    private ObjectNode preload(int keys) throws InterruptedException {
+        LoadPlan all = plan(Workload.SET, 1);
+        LoadPlan plan = new LoadPlan(
+                all.workload(),
+                1,
+                0,
+                Math.min(keys, KEYS),
+                all.keyDistribution(),
+                all.keyPrefix(),
+                all.keyBytes(),
+                all.valueBytes(),
+                false);
+        long start = System.nanoTime();
+        Preload.run(plan, List.of(contender));
+        return JSON.createObjectNode().put("millis", (System.nanoTime() - start) / 1_000_000);
+    }
+
+    /** Measures nothing: compilers of four JVMs on few cores take a while, and lone writes or many clients take other paths than a full load. */
+    private ObjectNode settle(double seconds, int clients)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        double manySeconds = clients > 1 ? seconds * SETTLE_SHARE_OF_MANY : 0;
+        long done = 0;
+        List<Target> others = new ArrayList<>();
+        try {
+            connect(clients, others);
+            if (!others.isEmpty()) {
+                done += keepBusy(Line.M64, others, manySeconds);
+            }
+        } finally {
+            others.forEach(Target::close);
+        }
+        List<Line> lines = List.of(Line.W1024, Line.W1, Line.W64, Line.W1);
+        int turns = lines.size() * (int) Math.ceil(seconds / SETTLE_CYCLE_SECONDS);
+        for (int turn = 0; turn < turns; turn++) {
+            done += keepBusy(lines.get(turn % lines.size()), List.of(contender), (seconds - manySeconds) / turns);
+        }
+        return JSON.createObjectNode().put("ops", done);
+    }
+
+    /** Returns how many operations were done. */
+    private static long keepBusy(Line line, List<Target> clients, double seconds) throws InterruptedException {
+        Load load = new Load(plan(line.workload(), line.outstanding()), clients, new Latencies(), operation -> {});
+        load.start();
+        Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
+        end(load);
+        return load.done();
+    }
+
+    /** Adds so many clients, unless one is wanted: that is the contender itself. */
+    private void connect(int clients, List<Target> others)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        while (clients > 1 && others.size() < clients) {
+            others.add(contender.connectAnother());
+            awaitReady(others.get(others.size() - 1), PATIENCE);
+        }
+    }
+
+    private ObjectNode load(String[] order)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        double opsPerSecond = order.length > 5 ? Double.parseDouble(order[5]) : 0;
+        int clients = order.length > 6 ? Integer.parseInt(order[6]) : 1;
+        List<Target> others = new ArrayList<>();
+        try {
+            connect(clients, others);
+            return load(
+                    plan(Workload.valueOf(order[1]), Integer.parseInt(order[2]), opsPerSecond),
+                    others.isEmpty() ? List.of(contender) : others,
+                    Double.parseDouble(order[3]),
+                    Double.parseDouble(order[4]));
+        } finally {
+            others.forEach(Target::close);
+        }
+    }
+
+    private ObjectNode load(LoadPlan plan, List<Target> clients, double warmupSeconds, double seconds)
+            throws InterruptedException {
+        Latencies latencies = new Latencies();
+        Load load = new Load(plan, clients, latencies, operation -> {});
+        load.learnRevisions();
+        load.start();
+        Await.pause(Duration.ofNanos((long) (warmupSeconds * 1e9)));
+        long doneBefore = load.done();
+        latencies.open();
+        say(JSON.createObjectNode().put("event", "open"));
+        long end = System.nanoTime() + (long) (seconds * 1e9);
+        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+            Await.pause(Duration.ofNanos(Math.min(left, COLLECT_EVERY.toNanos())));
+            latencies.collect();
+        }
+        latencies.close();
+        long done = load.done() - doneBefore;
+        say(JSON.createObjectNode().put("event", "close"));
+        end(load);
+        latencies.collect();
+        if (latencies.total().getTotalCount() == 0) {
+            throw new IllegalStateException("no operation succeeded" + because(load));
+        }
+        return report(load, latencies, done);
+    }
+
+    private static void end(Load load) throws InterruptedException {
+        if (!load.stop(PATIENCE)) {
+            throw new IllegalStateException("operations without outcome after " + PATIENCE.toSeconds() + " s");
+        }
+    }
+
+    private static String because(Load load) {
+        Throwable first = load.firstError();
+        return first == null ? "" : "; the first failure: " + first;
+    }
+
+    private static ObjectNode report(Load load, Latencies latencies, long done) {
+        Histogram all = latencies.total();
+        ObjectNode answer = JSON.createObjectNode()
+                .put("ops", done)
+                .put("ops_s", latencies.opsPerSecond())
+                .put("p50_us", all.getValueAtPercentile(50) / 1e3)
+                .put("p99_us", all.getValueAtPercentile(99) / 1e3)
+                .put("p999_us", all.getValueAtPercentile(99.9) / 1e3)
+                .put("max_us", all.getMaxValue() / 1e3)
+                .put("conflicts", load.conflicts())
+                .put("errors", load.errors())
+                .put("unknown", load.unknown());
+        return withFirstError(answer, load);
+    }
+
+    private static ObjectNode withFirstError(ObjectNode answer, Load load) {
+        return load.firstError() == null
+                ? answer
+                : answer.put("first_error", load.firstError().toString());
+    }
+
+    private ObjectNode beginOutage(int outstanding) {
+        outageLoad =
+                new Load(plan(Workload.SET, outstanding), List.of(contender), new Latencies(), this::countForOutage);
+        outageLoad.start();
+        return JSON.createObjectNode();
+    }
+
+    private void countForOutage(Operation operation) {
+        if (operation.outcome() == Operation.Outcome.OK) {
+            outage.success();
+        }
+    }
+
+    private ObjectNode resetOutage() {
+        outage.reset();
+        return JSON.createObjectNode().put("writes", outage.successes());
+    }
+
+    /** The longest gap since the reset; as long as it lasts, if it has not ended. */
+    private ObjectNode endOutage() throws InterruptedException {
+        long before = outage.successes();
+        Await.await(
+                PATIENCE, () -> outage.successes() > before ? Boolean.TRUE : null, () -> "writes that succeed again");
+        long gapNanos = outage.longestNanos();
+        end(outageLoad);
+        ObjectNode answer = JSON.createObjectNode()
+                .put("gap_ms", gapNanos / 1e6)
+                .put("errors", outageLoad.errors())
+                .put("unknown", outageLoad.unknown());
+        return withFirstError(answer, outageLoad);
+    }
+}

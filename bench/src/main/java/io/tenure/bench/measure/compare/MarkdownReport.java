@@ -1,0 +1,206 @@
+package io.tenure.bench.measure.compare;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+
+/** What people read of a comparison. */
+final class MarkdownReport {
+    private final Results results;
+    private final StringBuilder text = new StringBuilder();
+
+    private MarkdownReport(Results results) {
+        this.results = results;
+    }
+
+    /** The whole page. */
+    static String of(Results results, ComparisonPlan plan, Map<String, String> machine, String chart) {
+        MarkdownReport report = new MarkdownReport(results);
+        report.header(plan, machine, chart);
+        report.table();
+        report.ratios();
+        report.rounds(plan.rounds());
+        report.floors();
+        report.troubles();
+        report.systems();
+        return report.text.toString();
+    }
+
+    private void header(ComparisonPlan plan, Map<String, String> machine, String chart) {
+        line("# Side by side");
+        line("");
+        line(String.format(
+                Locale.ROOT,
+                "Three node processes of each system on one machine, one client process, loopback; %s, in each of"
+                        + " which every system starts on empty directories of the same disk, is warmed up for %s s, and runs all"
+                        + " lines; windows of %s"
+                        + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 under"
+                        + " way; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
+                        + " s; M64: 64 clients with one SET each; O2000, O12000, O50000: so many SET/s"
+                        + " for %s s, whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
+                        + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values.",
+                plan.rounds() == 1 ? "1 round" : plan.rounds() + " rounds",
+                plain(plan.settleSeconds()),
+                plain(plan.seconds()),
+                plain(plan.warmupSeconds()),
+                plain(plan.steadySeconds()),
+                Driver.KEY_BYTES,
+                Driver.KEYS,
+                Driver.VALUE_BYTES));
+        line("");
+        line("- order of a round, backwards in every second one: " + String.join(", ", plan.systems()));
+        machine.forEach((name, fact) -> line("- " + name + ": " + fact));
+        line("- fsyncs per second of the disk, 192 bytes appended each: "
+                + whole(results.forcesPerSecond(1)) + " by one writer, " + whole(results.forcesPerSecond(3))
+                + " by three at once");
+        line("");
+        line("![chart](" + chart + ")");
+        line("");
+    }
+
+    private static String plain(double seconds) {
+        return seconds == Math.rint(seconds) ? Long.toString((long) seconds) : Double.toString(seconds);
+    }
+
+    private static String whole(OptionalDouble value) {
+        return value.isEmpty() ? "-" : String.format(Locale.ROOT, "%,.0f", value.getAsDouble());
+    }
+
+    private List<SystemInfo> compared() {
+        return results.systems().stream()
+                .filter(system -> !Systems.isFloor(system.name()))
+                .toList();
+    }
+
+    private void table() {
+        line("## Figures");
+        line("");
+        line("*Tenure / best* is ours by that of the best other system of the row; *better* says which way is good."
+                + " *Tenure x floor* is ours as a multiple of the floor. After a kill, most of the gap is the time after which a"
+                + " system takes its leader for dead; the settings below name it where it is not the default.");
+        line("");
+        String names = compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | "));
+        line("| | " + names + " | better | best other | Tenure / best | floor | Tenure x floor |");
+        line("|---|" + "---:|".repeat(compared().size()) + "---|---|---:|---:|---:|");
+        for (Row row : Row.ALL) {
+            if (compared().stream()
+                    .noneMatch(system -> row.of(results, system.name()).isPresent())) {
+                continue;
+            }
+            String figures = compared().stream()
+                    .map(system -> row.text(row.of(results, system.name())))
+                    .collect(Collectors.joining(" | "));
+            Row.Best best = row.best(results);
+            line("| " + row.label() + " | " + figures + " | " + (row.larger() ? "more" : "less") + " | "
+                    + (best == null ? "-" : best.system().title()) + " | " + times(row.ratio(results)) + " | "
+                    + row.text(row.floorValue(results)) + " | " + times(row.byFloor(results, Systems.TENURE)) + " |");
+        }
+        line("");
+    }
+
+    private void ratios() {
+        List<SystemInfo> others = compared().stream()
+                .filter(system -> !system.name().equals(Systems.TENURE))
+                .toList();
+        if (others.isEmpty() || others.size() == compared().size()) {
+            return;
+        }
+        line("## Tenure's figure by that of each other system");
+        line("");
+        line("| | better | " + others.stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
+        line("|---|---|" + "---:|".repeat(others.size()));
+        for (Row row : Row.ALL) {
+            if (others.stream()
+                    .anyMatch(other -> row.ratio(results, other.name()).isPresent())) {
+                line("| " + row.label() + " | " + (row.larger() ? "more" : "less") + " | "
+                        + others.stream()
+                                .map(system -> times(row.ratio(results, system.name())))
+                                .collect(Collectors.joining(" | "))
+                        + " |");
+            }
+        }
+        line("");
+    }
+
+    private void rounds(int rounds) {
+        if (rounds == 1) {
+            return;
+        }
+        line("## Round by round");
+        line("");
+        line("| | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
+        line("|---|" + "---:|".repeat(compared().size()));
+        for (Row row : Row.ALL) {
+            if (row.of(results, Systems.TENURE).isPresent()) {
+                line("| " + row.label() + " | "
+                        + compared().stream()
+                                .map(system -> row.byRound(results, system.name()))
+                                .collect(Collectors.joining(" | "))
+                        + " |");
+            }
+        }
+        line("");
+    }
+
+    private static String times(OptionalDouble value) {
+        return value.isEmpty() ? "-" : String.format(Locale.ROOT, "%.2fx", value.getAsDouble());
+    }
+
+    private void floors() {
+        line("## Floors");
+        line("");
+        line(
+                "Measured in the same run: an echo server with Tenure's frames and SDK, and bare appends and fsyncs. The floor"
+                        + " of W1 is two round trips to the echo (client to leader, leader to follower) and one of three"
+                        + " concurrent fsyncs. That of a p99 of writes, and of the CPU for W1, is the same echo when it answers"
+                        + " a write only after two of three threads have appended and synced it, in groups; it has no way between nodes."
+                        + " The echoes are warmed up for " + Comparison.FLOOR_SETTLE_SECONDS_MAX
+                        + " s at most. Each figure as a multiple of its floor:");
+        line("");
+        line("| | floor | " + compared().stream().map(SystemInfo::title).collect(Collectors.joining(" | ")) + " |");
+        line("|---|---:|" + "---:|".repeat(compared().size()));
+        for (Row row : Row.ALL) {
+            if (row.floorValue(results).isPresent()) {
+                line("| " + row.label() + " | " + row.text(row.floorValue(results)) + " | "
+                        + compared().stream()
+                                .map(system -> times(row.byFloor(results, system.name())))
+                                .collect(Collectors.joining(" | "))
+                        + " |");
+            }
+        }
+        line("");
+        line("One append and fsync: " + whole(results.forceMicros(1)) + " us alone, " + whole(results.forceMicros(3))
+                + " us for one of three at once (p50).");
+        line("");
+    }
+
+    private void troubles() {
+        if (results.troubles().isEmpty()) {
+            return;
+        }
+        line("## What went wrong");
+        line("");
+        for (Results.Trouble trouble : results.troubles()) {
+            line("- " + trouble.system() + ", round " + trouble.round()
+                    + (trouble.line() == null ? "" : ", " + trouble.line()) + ": " + trouble.reason());
+        }
+        line("");
+    }
+
+    private void systems() {
+        line("## Versions, settings, caveats");
+        line("");
+        for (SystemInfo system : results.systems()) {
+            line("- **" + system.title() + "** " + system.version() + ": " + String.join("; ", system.settings()) + "."
+                    + system.caveats().stream()
+                            .map(caveat -> " *" + caveat + "*")
+                            .collect(Collectors.joining()));
+        }
+    }
+
+    private void line(String line) {
+        text.append(line).append('\n');
+    }
+}

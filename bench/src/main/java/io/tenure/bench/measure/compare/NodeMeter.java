@@ -1,0 +1,93 @@
+package io.tenure.bench.measure.compare;
+
+import io.tenure.bench.process.Footprint;
+import io.tenure.bench.process.HeapAllocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/** What the nodes of one system take of the machine while a window is measured. One thread. */
+final class NodeMeter implements AutoCloseable {
+    private static final double OPERATIONS = 100_000;
+
+    private final Contestant contestant;
+    private final List<HeapAllocation> heaps = new ArrayList<>();
+    private Duration cpuBefore;
+    private long[] allocatedBefore;
+    private Duration cpu;
+    private long[] allocated;
+    /** What went wrong while it was looked at; told in the end, as the client is still at work. */
+    private IOException trouble;
+
+    /** Gets ready, which costs the nodes something: to be called well before the window opens. */
+    NodeMeter(Contestant contestant) throws IOException {
+        this.contestant = contestant;
+        try {
+            for (int id : contestant.ids()) {
+                HeapAllocation.of(contestant.node(id).pid()).ifPresent(heaps::add);
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** The window opens. */
+    void begin() {
+        cpuBefore = contestant.cpuTime();
+        allocatedBefore = allocatedSoFar();
+    }
+
+    /** The window closes. */
+    void end() {
+        cpu = contestant.cpuTime().minus(cpuBefore);
+        allocated = allocatedSoFar();
+        Arrays.setAll(allocated, node -> allocated[node] - allocatedBefore[node]);
+    }
+
+    private long[] allocatedSoFar() {
+        long[] bytes = new long[heaps.size()];
+        try {
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] = heaps.get(i).bytes();
+            }
+        } catch (IOException e) {
+            trouble = e;
+        }
+        return bytes;
+    }
+
+    /** Adds the figures of the window that has been closed to those of its operations. */
+    void report(Map<String, Double> figures) throws IOException, InterruptedException {
+        double operations = figures.get("ops");
+        figures.put("cpu_s_per_100k", cpu.toMillis() / 1e3 * OPERATIONS / operations);
+        double resident = 0;
+        for (int id : contestant.ids()) {
+            if (!contestant.node(id).isRunning()) {
+                throw new IOException("node " + id + " has ended; it said: "
+                        + contestant.node(id).lastWords());
+            }
+            resident += Footprint.residentBytes(contestant.node(id).pid());
+        }
+        if (trouble != null) {
+            throw trouble;
+        }
+        figures.put("resident_mib", resident / contestant.ids().size() / (1 << 20));
+        if (allocated.length > 0) {
+            LongSummaryStatistics nodes = Arrays.stream(allocated).summaryStatistics();
+            figures.put("allocated_most_b", nodes.getMax() / operations);
+            figures.put("allocated_least_b", nodes.getMin() / operations);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (HeapAllocation heap : heaps) {
+            heap.close();
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.tenure.bench.measure.compare;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.JvmOptions;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Makes the nodes of any system, Tenure and the echo included.
+ *
+ * @param nodeJar Tenure's program
+ * @param beforeJar an earlier one to hold it against; null unless {@link #BEFORE} is made
+ * @param benchJar the program that this class is in
+ * @param peersJar the program that knows the other systems
+ * @param jvmOptions of every JVM, nodes and clients alike
+ */
+record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<String> jvmOptions) {
+    /** Ourselves. */
+    static final String TENURE = "tenure";
+    /** Ourselves with a thread for each stage. */
+    static final String DEDICATED = "tenure-dedicated";
+    /** An earlier build of ourselves. */
+    static final String BEFORE = "tenure-before";
+    /** Not a system but a floor: the client protocol, answered at once. */
+    static final String ECHO = "echo";
+    /** A floor, too: the echo, which answers a write when two of three files have forced it. */
+    static final String FORCING_ECHO = "forcing-echo";
+    /** All that are compared, in order. */
+    static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
+
+    /** The others are libraries: a compare-and-set there would be our own code. */
+    private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, DEDICATED, BEFORE, "etcd", "zookeeper");
+
+    private static final String PROFILE = "profile: lan";
+    private static final int NODES = 3;
+    /** More than any system wants for three nodes. */
+    private static final int PORTS = 30;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    Systems {
+        jvmOptions = List.copyOf(jvmOptions);
+    }
+
+    /** A system that can't be had on this machine; the message says why. */
+    static final class UnavailableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnavailableException(String message) {
+            super(message);
+        }
+    }
+
+    /** Nodes that are ready to be started, and what there is to say of them. */
+    record Made(Contestant contestant, SystemInfo info) {}
+
+    /**
+     * Prepares a system on an empty folder.
+     *
+     * @throws UnavailableException if it can't be had here
+     */
+    Made make(String name, Path folder) throws IOException, InterruptedException {
+        Files.createDirectories(folder);
+        return switch (name) {
+            case TENURE -> tenure(TENURE, "Tenure", folder, List.of());
+            case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", folder, List.of("threading: dedicated"));
+            case BEFORE -> before(folder);
+            case ECHO -> echo(ECHO, "Echo", folder, List.of(), "at once");
+            case FORCING_ECHO ->
+                echo(
+                        FORCING_ECHO,
+                        "Forcing echo",
+                        folder,
+                        List.of("--force-in", folder.toString()),
+                        "when two of three files have synced the write");
+            default -> peer(name, folder);
+        };
+    }
+
+    private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
+        List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
+        ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
+        List<String> told = List.of(
+                "default settings, profile lan: synced on a majority before a write is acknowledged",
+                "dump.txt on",
+                "reads by the leader's lease",
+                "nodes with " + JvmOptions.shortCompiles() + ", as its own scripts start them",
+                "one SDK client; those of M64 share a thread");
+        return new Made(
+                new TenureContestant(plan, this::drive),
+                new SystemInfo(
+                        name,
+                        title,
+                        version(),
+                        joined(told, settings),
+                        List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.")));
+    }
+
+    private Made before(Path folder) throws IOException {
+        return new Made(
+                new TenureContestant(
+                        new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions), this::drive),
+                new SystemInfo(
+                        BEFORE,
+                        "Tenure before",
+                        "of " + beforeJar.getFileName(),
+                        List.of("Tenure's settings, and no JVM options of its own"),
+                        List.of("Only the nodes are the earlier ones: the client is that of this build.")));
+    }
+
+    private Made echo(String name, String title, Path folder, List<String> arguments, String when) throws IOException {
+        int port = FreePorts.find(1).get(0);
+        List<String> node = java(benchJar);
+        node.addAll(joined(List.of("echo", "--port", Integer.toString(port)), arguments));
+        return new Made(
+                new ProcessContestant(folder, List.of(node), drive("127.0.0.1:" + port), List.of(), Duration.ZERO),
+                new SystemInfo(
+                        name,
+                        title,
+                        version(),
+                        List.of("one process that answers Tenure's client protocol " + when + ", one SDK client"),
+                        List.of()));
+    }
+
+    private static List<String> joined(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    private static String version() {
+        return TenureVersion.current();
+    }
+
+    private List<String> drive(String addresses) {
+        List<String> command = java(benchJar);
+        command.addAll(List.of("drive", "--cluster", addresses));
+        return command;
+    }
+
+    private List<String> java(Path jar) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvmOptions);
+        command.addAll(List.of("-jar", jar.toString()));
+        return command;
+    }
+
+    private Made peer(String name, Path folder) throws IOException, InterruptedException {
+        if (!Files.isRegularFile(peersJar)) {
+            throw new UnavailableException("peers.jar is missing; build it with: mvn -Ppeers package -DskipTests");
+        }
+        List<String> question = java(peersJar);
+        question.addAll(List.of(
+                "plan",
+                name,
+                folder.toString(),
+                FreePorts.find(PORTS).stream().map(Object::toString).collect(Collectors.joining(","))));
+        question.addAll(jvmOptions);
+        Path errors = folder.resolve("plan.err");
+        Process process =
+                new ProcessBuilder(question).redirectError(errors.toFile()).start();
+        String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new UnavailableException(Files.readString(errors).strip());
+        }
+        JsonNode plan = JSON.readTree(answer);
+        if (plan.has("unavailable")) {
+            throw new UnavailableException(plan.get("unavailable").asText());
+        }
+        List<List<String>> nodes = new ArrayList<>();
+        plan.get("nodes").forEach(node -> nodes.add(strings(node)));
+        return new Made(
+                new ProcessContestant(
+                        folder,
+                        nodes,
+                        strings(plan.get("driver")),
+                        strings(plan.get("folders_elsewhere")).stream()
+                                .map(Path::of)
+                                .toList(),
+                        Duration.ofSeconds(plan.get("restart_seconds").asInt())),
+                new SystemInfo(
+                        name,
+                        plan.get("title").asText(),
+                        plan.get("version").asText(),
+                        strings(plan.get("settings")),
+                        strings(plan.get("caveats"))));
+    }
+
+    private static List<String> strings(JsonNode array) {
+        List<String> strings = new ArrayList<>();
+        array.forEach(element -> strings.add(element.asText()));
+        return strings;
+    }
+
+    /** Whether a system has a figure in this line. */
+    static boolean runs(String name, Line line) {
+        if (line.workload() == Workload.CAS) {
+            return WITH_COMPARE_AND_SET.contains(name);
+        }
+        if (name.equals(FORCING_ECHO)) {
+            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.FORCING_ECHO);
+        }
+        if (name.equals(ECHO) && line.opsPerSecond() > 0) {
+            return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.ECHO_AND_FORCE);
+        }
+        return line.isLoad() || !name.equals(ECHO);
+    }
+
+    /** Whether it is no store, and only shows what the machine allows. */
+    static boolean isFloor(String name) {
+        return name.equals(ECHO) || name.equals(FORCING_ECHO);
+    }
+
+    /** Whether it is a store that is not Tenure, in whatever form. */
+    static boolean isPeer(String name) {
+        return !isFloor(name) && !Set.of(TENURE, DEDICATED, BEFORE).contains(name);
+    }
+}

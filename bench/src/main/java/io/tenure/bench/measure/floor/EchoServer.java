@@ -1,0 +1,245 @@
+package io.tenure.bench.measure.floor;
+
+import com.google.protobuf.ByteString;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.protocol.AcceptHandshake;
+import io.tenure.protocol.FrameDecoder;
+import io.tenure.protocol.FrameEncoder;
+import io.tenure.protocol.FrameGroup;
+import io.tenure.protocol.HandshakeEvent;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Speaks the client protocol and answers at once: a write is acknowledged and forgotten, a read finds the value that was
+ * written last, under whatever key. It shows what frames, sockets and SDK alone allow; or, if it forces, what they and
+ * the disk allow to a store of three nodes. One event loop; loopback only.
+ */
+public final class EchoServer implements AutoCloseable {
+    private static final int SESSION_WINDOW = 4096;
+    private static final long TERM = 1;
+    private static final int NODE_ID = 0;
+
+    private final EventLoopGroup loops;
+    private final Channel listening;
+    private final FrameEncoder encoder = new FrameEncoder();
+    private final AtomicLong sessions = new AtomicLong();
+    /** Event loop only: there is one. */
+    private ByteString value = ByteString.EMPTY;
+
+    private long index;
+
+    /** Null if writes are acknowledged at once. */
+    private final ForcedFiles files;
+
+    private final Deque<Unforced> unforced = new ArrayDeque<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private record Unforced(FrameGroup answers, long requestId, long index) {}
+
+    private EchoServer(int port, Path folder) {
+        Transport transport = Transport.best();
+        loops = transport.newGroup(1, new DefaultThreadFactory("echo", true));
+        files = folder == null
+                ? null
+                : new ForcedFiles(folder, () -> loops.execute(this::answerForced), ended::completeExceptionally);
+        listening = new ServerBootstrap()
+                .group(loops)
+                .channel(transport.serverChannel())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accept(channel);
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), port)
+                .syncUninterruptibly()
+                .channel();
+    }
+
+    /**
+     * Listens on a port of the loopback address.
+     *
+     * @param port 0 for any that is free
+     */
+    public static EchoServer open(int port) {
+        return new EchoServer(port, null);
+    }
+
+    /** As {@link #open}, but a SET is answered once two of three files in {@code folder} have a forced record for it. */
+    public static EchoServer openForcing(int port, Path folder) {
+        return new EchoServer(port, folder);
+    }
+
+    /** Where it listens. */
+    public int port() {
+        return ((java.net.InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    /**
+     * Waits until it is closed.
+     *
+     * @throws IOException if a file can't be written
+     */
+    public void await() throws InterruptedException, IOException {
+        try {
+            ended.get();
+        } catch (ExecutionException e) {
+            throw new IOException("the echo can't write its files: " + e.getCause(), e.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        listening.close().syncUninterruptibly();
+        if (files != null) {
+            files.close();
+        }
+        loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+        ended.complete(null);
+    }
+
+    private void answerForced() {
+        long durable = files.durable();
+        while (!unforced.isEmpty() && unforced.peek().index <= durable) {
+            Unforced write = unforced.poll();
+            write.answers.addWritten(write.requestId, NODE_ID, TERM, NODE_ID, write.index);
+            Unforced next = unforced.peek();
+            if (next == null || next.index > durable || next.answers != write.answers) {
+                write.answers.flush();
+            }
+        }
+    }
+
+    private void accept(Channel channel) {
+        FrameDecoder decoder = AcceptHandshake.newDecoder();
+        channel.pipeline()
+                .addLast(
+                        decoder,
+                        encoder,
+                        new AcceptHandshake(
+                                decoder,
+                                EchoServer::welcome,
+                                ClientRequest.parser(),
+                                Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_DEFAULT),
+                                Limits.HANDSHAKE_MILLIS_MAX),
+                        new Answering());
+    }
+
+    private static HelloReply welcome(Hello hello) {
+        return HelloReply.newBuilder()
+                .setAccepted(true)
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setClusterId("echo")
+                .setNodeId(NODE_ID)
+                .setKeyBytesMax(Limits.KEY_BYTES_MAX)
+                .setValueBytesMax(Limits.VALUE_BYTES_MAX_DEFAULT)
+                .build();
+    }
+
+    private ClientReply answer(ClientRequest request) {
+        ClientReply.Builder reply = ClientReply.newBuilder()
+                .setId(request.getId())
+                .setOutcome(Outcome.DONE)
+                .setNodeId(NODE_ID)
+                .setTerm(TERM)
+                .setLeaderId(NODE_ID);
+        switch (request.getOperationCase()) {
+            case SET -> {
+                value = request.getSet().getValue();
+                reply.setIndex(++index);
+            }
+            case GET -> reply.setIndex(index).setFound(!value.isEmpty()).setValue(value);
+            case OPEN_SESSION ->
+                reply.setSession(SessionOpened.newBuilder()
+                        .setSession(sessions.incrementAndGet())
+                        .setBirthIndex(index)
+                        .setWindow(SESSION_WINDOW));
+            default -> reply.setOutcome(Outcome.INVALID).setReason("an echo has no status");
+        }
+        return reply.build();
+    }
+
+    /** Reads and answers as a node does it: plain writes without messages, and one buffer for all that came in at once. */
+    private final class Answering extends SimpleChannelInboundHandler<Object> {
+        private FrameGroup answers;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            answers = new FrameGroup(ctx.channel());
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof HandshakeEvent.Accepted) {
+                ctx.pipeline().get(FrameDecoder.class).readWrites();
+            }
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, Object request) {
+            if (request instanceof SetFrame set && set.revision() != SetFrame.ANY_REVISION) {
+                answers.add(answer(ClientRequest.newBuilder()
+                        .setId(set.id())
+                        .setTransaction(TransactionRequest.getDefaultInstance())
+                        .build()));
+            } else if (request instanceof SetFrame set) {
+                value = ByteString.copyFrom(set.bytes(), set.keyLength(), set.valueLength());
+                if (files == null) {
+                    answers.addWritten(set.id(), NODE_ID, TERM, NODE_ID, ++index);
+                } else {
+                    unforced.add(new Unforced(answers, set.id(), ++index));
+                }
+            } else {
+                answers.add(answer((ClientRequest) request));
+            }
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            answers.flush();
+            if (files != null) {
+                files.growTo(index);
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            answers.close();
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored")
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.tenure.bench.measure.floor;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/**
+ * The least that three journals do: each of three threads appends the records that it lacks to a file of its own, and forces
+ * them as one group. A record has {@value Forces#RECORD_BYTES} bytes. The files stay. Any thread.
+ */
+final class ForcedFiles implements AutoCloseable {
+    static final int FILES = 3;
+    private static final int GROUP_RECORDS_MAX = 4096;
+
+    private final Runnable onDurable;
+    private final Consumer<IOException> onFailure;
+    private final AtomicLongArray forced = new AtomicLongArray(FILES);
+    private final AtomicLong told = new AtomicLong();
+    private final List<Semaphore> bells = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile long wanted;
+    private volatile boolean isClosed;
+
+    /**
+     * Starts the threads, which make their files in {@code folder}.
+     *
+     * @param onDurable called when {@link #durable} has grown, on a file's thread
+     * @param onFailure called on the thread of a file that takes nothing more
+     */
+    ForcedFiles(Path folder, Runnable onDurable, Consumer<IOException> onFailure) {
+        this.onDurable = onDurable;
+        this.onFailure = onFailure;
+        for (int i = 0; i < FILES; i++) {
+            int file = i;
+            Semaphore bell = new Semaphore(0);
+            bells.add(bell);
+            Thread thread = new Thread(() -> keepUp(folder, file, bell), "echo-file-" + file);
+            thread.setDaemon(true);
+            threads.add(thread);
+        }
+        threads.forEach(Thread::start);
+    }
+
+    /** Has all files grow to so many records. */
+    void growTo(long records) {
+        if (records > wanted) {
+            wanted = records;
+            bells.forEach(Semaphore::release);
+        }
+    }
+
+    /** So many records are forced in a majority of the files. */
+    long durable() {
+        long[] counts = new long[FILES];
+        Arrays.setAll(counts, forced::get);
+        Arrays.sort(counts);
+        return counts[FILES / 2];
+    }
+
+    private void keepUp(Path folder, int file, Semaphore bell) {
+        ByteBuffer group = ByteBuffer.allocateDirect(GROUP_RECORDS_MAX * Forces.RECORD_BYTES);
+        try (FileChannel channel =
+                FileChannel.open(Files.createTempFile(folder, "echo-", ".log"), StandardOpenOption.WRITE)) {
+            while (!isClosed) {
+                int records = (int) Math.min(GROUP_RECORDS_MAX, wanted - forced.get(file));
+                if (records == 0) {
+                    bell.acquireUninterruptibly();
+                    bell.drainPermits();
+                    continue;
+                }
+                group.clear().limit(records * Forces.RECORD_BYTES);
+                while (group.hasRemaining()) {
+                    channel.write(group);
+                }
+                channel.force(false);
+                forced.addAndGet(file, records);
+                long durable = durable();
+                if (told.getAndAccumulate(durable, Math::max) < durable) {
+                    onDurable.run();
+                }
+            }
+        } catch (IOException e) {
+            onFailure.accept(e);
+        }
+    }
+
+    /** Waits for the forces that are under way. */
+    @Override
+    public void close() {
+        isClosed = true;
+        bells.forEach(Semaphore::release);
+        try {
+            for (Thread thread : threads) {
+                thread.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.Target;
+import io.tenure.bench.process.Await;
+import io.tenure.history.Operation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What clients on one host saw while something happened to the leader. Times are in nanoseconds since 1970 by that host's clock:
+ * hosts must agree on the time as well as the figures are to be trusted, which is to a few milliseconds with NTP.
+ *
+ * @param begin since when it was watched
+ * @param end until when it was watched
+ * @param firstError empty if there was none
+ * @param operations without keys and values, which tell nothing here
+ */
+record ClientWatch(String region, long begin, long end, String firstError, List<Operation> operations) {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WARMUP = Duration.ofSeconds(1);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+
+    ClientWatch {
+        operations = List.copyOf(operations);
+    }
+
+    /** Makes a file and says so, and watches until somebody removes it, or it has been long enough. */
+    static ClientWatch run(String region, Target target, double opsPerSecond, Path file, double secondsMax)
+            throws IOException, InterruptedException {
+        long since1970 = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
+        Queue<Operation> operations = new ConcurrentLinkedQueue<>();
+        Load load = new Load(GeoPlan.duringFaults(opsPerSecond), List.of(target), new Latencies(), operations::add);
+        load.start();
+        Await.pause(WARMUP);
+        long begin = System.nanoTime();
+        Files.writeString(file, "A load client goes on as long as this file is here.\n");
+        System.out.println("watching");
+        long last = begin + (long) (secondsMax * 1e9);
+        while (Files.exists(file) && System.nanoTime() - last < 0) {
+            Await.pause(LOOK_EVERY);
+        }
+        long end = System.nanoTime();
+        if (!load.stop(PATIENCE)) {
+            throw new IllegalStateException("operations without outcome after " + PATIENCE.toSeconds() + " s");
+        }
+        return new ClientWatch(
+                region,
+                begin + since1970,
+                end + since1970,
+                load.firstError() == null
+                        ? ""
+                        : String.valueOf(load.firstError().getMessage()),
+                operations.stream().map(each -> moved(each, since1970)).toList());
+    }
+
+    private static Operation moved(Operation operation, long nanos) {
+        boolean isOpen = operation.returned() == Operation.NEVER;
+        return new Operation(
+                "",
+                operation.kind(),
+                "",
+                operation.invoke() + nanos,
+                isOpen ? Operation.NEVER : operation.returned() + nanos,
+                operation.outcome(),
+                "");
+    }
+}

@@ -1,0 +1,150 @@
+package io.tenure.bench.measure.geo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tenure.bench.load.Target;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.hc.client5.http.async.methods.SimpleHttpResponse;
+import org.apache.hc.client5.http.async.methods.SimpleRequestBuilder;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
+import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
+import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
+import org.apache.hc.core5.concurrent.FutureCallback;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.reactor.IOReactorConfig;
+import org.apache.hc.core5.util.Timeout;
+
+/**
+ * A client of etcd by its JSON gateway. It asks the first endpoint, and goes on to the next one when that fails; an operation
+ * that was certainly not sent is sent there, as well.
+ */
+final class EtcdTarget implements Target {
+    /** As etcdctl has them: without them requests to a host that is silent pile up. */
+    private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(2);
+
+    private static final Timeout TIMEOUT = Timeout.ofSeconds(5);
+    /** More than requests can be under way: each takes one. */
+    private static final int CONNECTIONS_MAX = 10_000;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final List<String> endpoints;
+    private final CloseableHttpAsyncClient http = HttpAsyncClients.custom()
+            .setIOReactorConfig(IOReactorConfig.custom().setIoThreadCount(1).build())
+            .setConnectionManager(PoolingAsyncClientConnectionManagerBuilder.create()
+                    .setMaxConnTotal(CONNECTIONS_MAX)
+                    .setMaxConnPerRoute(CONNECTIONS_MAX)
+                    .setDefaultConnectionConfig(ConnectionConfig.custom()
+                            .setConnectTimeout(CONNECT_TIMEOUT)
+                            .build())
+                    .build())
+            .setDefaultRequestConfig(
+                    RequestConfig.custom().setResponseTimeout(TIMEOUT).build())
+            .disableAutomaticRetries()
+            .build();
+    private final AtomicInteger current = new AtomicInteger();
+
+    /**
+     * Connects when it is first used.
+     *
+     * @param endpoints host:port, the nearest one first
+     */
+    EtcdTarget(List<String> endpoints) {
+        this.endpoints = List.copyOf(endpoints);
+        http.start();
+    }
+
+    @Override
+    public CompletableFuture<?> set(String key, String value) {
+        return call(
+                "/v3/kv/put", JSON.createObjectNode().put("key", encode(key)).put("value", encode(value)), 1);
+    }
+
+    @Override
+    public CompletableFuture<String> get(String key) {
+        return call("/v3/kv/range", JSON.createObjectNode().put("key", encode(key)), 1)
+                .thenApply(answer -> {
+                    JsonNode found = answer.path("kvs").path(0).path("value");
+                    return found.isMissingNode()
+                            ? null
+                            : new String(Base64.getDecoder().decode(found.asText()), StandardCharsets.UTF_8);
+                });
+    }
+
+    private static String encode(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Asks whichever endpoint is the current one. */
+    CompletableFuture<JsonNode> call(String path, ObjectNode question, int attempt) {
+        int asked = current.get();
+        return post(endpoints.get(asked % endpoints.size()), path, question).exceptionallyCompose(error -> {
+            Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+            if (cause instanceof IOException) {
+                current.compareAndSet(asked, asked + 1);
+            }
+            return cause instanceof ConnectException && attempt < endpoints.size()
+                    ? call(path, question, attempt + 1)
+                    : CompletableFuture.failedFuture(cause);
+        });
+    }
+
+    private CompletableFuture<JsonNode> post(String endpoint, String path, ObjectNode question) {
+        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
+        var unused = http.execute(
+                SimpleRequestBuilder.post("http://" + endpoint + path)
+                        .setBody(question.toString(), ContentType.APPLICATION_JSON)
+                        .build(),
+                new FutureCallback<>() {
+                    @Override
+                    public void completed(SimpleHttpResponse response) {
+                        try {
+                            answer.complete(read(response));
+                        } catch (IOException | RuntimeException e) {
+                            answer.completeExceptionally(e);
+                        }
+                    }
+
+                    @Override
+                    public void failed(Exception e) {
+                        answer.completeExceptionally(e);
+                    }
+
+                    @Override
+                    public void cancelled() {
+                        answer.completeExceptionally(new IOException("the client was closed"));
+                    }
+                });
+        return answer;
+    }
+
+    private static JsonNode read(SimpleHttpResponse response) throws IOException {
+        if (response.getCode() != HttpStatus.SC_OK) {
+            throw new IllegalStateException("etcd answers " + response.getCode() + ": "
+                    + response.getBodyText().strip());
+        }
+        return JSON.readTree(response.getBodyText());
+    }
+
+    @Override
+    public Failure failure(Throwable error) {
+        return Failure.UNKNOWN;
+    }
+
+    @Override
+    public void close() {
+        http.close(CloseMode.IMMEDIATE);
+    }
+}

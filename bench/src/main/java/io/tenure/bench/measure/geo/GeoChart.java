@@ -1,0 +1,192 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.client.ReadMode;
+import java.awt.Color;
+import java.awt.Graphics2D;
+import java.awt.image.BufferedImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import javax.imageio.ImageIO;
+import org.knowm.xchart.BitmapEncoder;
+import org.knowm.xchart.CategoryChart;
+import org.knowm.xchart.CategoryChartBuilder;
+import org.knowm.xchart.XYChart;
+import org.knowm.xchart.XYChartBuilder;
+import org.knowm.xchart.internal.chartpart.Chart;
+import org.knowm.xchart.style.Styler;
+import org.knowm.xchart.style.markers.SeriesMarkers;
+
+/** The pictures of a run: latencies of each line by region, and successes over time around each fault. */
+final class GeoChart {
+    private static final int WIDTH = 640;
+    private static final int HEIGHT = 320;
+    private static final int COLUMNS = 2;
+    private static final double MILLIS_PER_SECOND = 1_000;
+    private static final double CATCHING_UP_MAX = 3;
+    /** Reads at a follower look like those by lease, and those of a session like bounded ones. */
+    private static final Set<ReadMode> DRAWN = EnumSet.of(ReadMode.LEASE, ReadMode.QUORUM, ReadMode.BOUNDED);
+    /** Below, whole milliseconds would say nothing. */
+    private static final double WHOLE_MILLIS_MIN = 10;
+
+    private GeoChart() {}
+
+    /**
+     * Draws all there is into a PNG file, of each fault the first round.
+     *
+     * @throws IOException if the file can't be written, or this machine can't draw (no fonts, say)
+     */
+    static void write(Path file, GeoResults results) throws IOException {
+        List<Chart<?, ?>> charts = new ArrayList<>();
+        lines(results).forEach(line -> charts.add(latencies(line, results)));
+        for (SystemResults system : results.systems()) {
+            Set<String> drawn = new HashSet<>();
+            system.timelines().stream()
+                    .filter(timeline -> drawn.add(timeline.fault()))
+                    .forEach(timeline -> charts.add(overTime(system.note().name(), timeline)));
+        }
+        draw(file, charts);
+    }
+
+    /** Draws what tells most: the first lines, and what clients see of the first fault of each system; as {@link #write}. */
+    static void writeSummary(Path file, GeoResults results) throws IOException {
+        List<Chart<?, ?>> charts = new ArrayList<>();
+        lines(results).limit(COLUMNS).forEach(line -> charts.add(latencies(line, results)));
+        for (SystemResults system : results.systems()) {
+            system.timelines().stream()
+                    .limit(1)
+                    .forEach(timeline -> charts.add(overTime(system.note().name(), timeline)));
+        }
+        draw(file, charts);
+    }
+
+    private static Stream<Line> lines(GeoResults results) {
+        return Line.TENURE.stream().filter(line -> DRAWN.contains(line.reads().mode()) && isMeasured(line, results));
+    }
+
+    private static boolean isMeasured(Line line, GeoResults results) {
+        return results.systems().stream()
+                .flatMap(system -> system.figures().stream())
+                .anyMatch(figures -> figures.line().equals(line.name()));
+    }
+
+    private static void draw(Path file, List<Chart<?, ?>> charts) throws IOException {
+        System.setProperty("java.awt.headless", "true");
+        try {
+            int rows = (charts.size() + COLUMNS - 1) / COLUMNS;
+            BufferedImage picture =
+                    new BufferedImage(COLUMNS * WIDTH, Math.max(1, rows) * HEIGHT, BufferedImage.TYPE_INT_RGB);
+            Graphics2D graphics = picture.createGraphics();
+            graphics.setColor(Color.WHITE);
+            graphics.fillRect(0, 0, picture.getWidth(), picture.getHeight());
+            for (int i = 0; i < charts.size(); i++) {
+                BufferedImage chart = BitmapEncoder.getBufferedImage(charts.get(i));
+                graphics.drawImage(chart, i % COLUMNS * WIDTH, i / COLUMNS * HEIGHT, null);
+            }
+            graphics.dispose();
+            ImageIO.write(picture, "png", file.toFile());
+        } catch (LinkageError | InternalError e) {
+            throw new IOException("this JVM can't draw: " + e, e);
+        }
+    }
+
+    private static CategoryChart latencies(Line line, GeoResults results) {
+        CategoryChart chart = new CategoryChartBuilder()
+                .width(WIDTH)
+                .height(HEIGHT)
+                .title(line.name() + ", ms by region of the client (less is better)")
+                .build();
+        below(chart.getStyler());
+        chart.getStyler().setLabelsVisible(true);
+        List<String> regions = results.measured().regions();
+        String leader = results.systems().get(0).leader();
+        List<Double> floors = regions.stream()
+                .map(region -> line.floor().millis(results.measured(), region, leader))
+                .toList();
+        chart.getStyler().setDecimalPattern(Collections.max(floors) < WHOLE_MILLIS_MIN ? "0.0" : "#,##0");
+        chart.addSeries("floor", regions, floors);
+        for (SystemResults system : results.systems()) {
+            List<RegionFigures> figures = regions.stream()
+                    .flatMap(region -> system.figures(region, line).stream())
+                    .toList();
+            if (figures.size() == regions.size()) {
+                String name = system.note().name();
+                chart.addSeries(
+                        name + " p50",
+                        regions,
+                        figures.stream().map(RegionFigures::p50Millis).toList());
+                chart.addSeries(
+                        name + " p99",
+                        regions,
+                        figures.stream().map(RegionFigures::p99Millis).toList());
+            }
+        }
+        return chart;
+    }
+
+    private static XYChart overTime(String system, Timeline timeline) {
+        XYChart chart = new XYChartBuilder()
+                .width(WIDTH)
+                .height(HEIGHT)
+                .title(system + ", " + timeline.fault() + " at 0: successes of all clients")
+                .xAxisTitle("s")
+                .yAxisTitle("per second")
+                .build();
+        below(chart.getStyler());
+        chart.getStyler().setXAxisDecimalPattern("0");
+        // Clients that catch up would make all else look small.
+        double usual = Math.max(usual(timeline, true), usual(timeline, false));
+        chart.getStyler().setYAxisMin(0.0).setYAxisMax(Math.max(1, usual * CATCHING_UP_MAX));
+        add(chart, "reads", timeline, false);
+        add(chart, "writes", timeline, true);
+        return chart;
+    }
+
+    private static void below(Styler styler) {
+        styler.setLegendPosition(Styler.LegendPosition.OutsideS);
+        styler.setLegendLayout(Styler.LegendLayout.Horizontal);
+        styler.setChartBackgroundColor(Color.WHITE);
+    }
+
+    /** The largest number of successes in a second of a step before the fault struck. */
+    private static double usual(Timeline timeline, boolean writes) {
+        return perSecond(timeline, writes).headMap(0.0).values().stream()
+                .mapToDouble(each -> each)
+                .max()
+                .orElse(0);
+    }
+
+    private static void add(XYChart chart, String name, Timeline timeline, boolean writes) {
+        SortedMap<Double, Double> perSecond = perSecond(timeline, writes);
+        chart.addSeries(name, new ArrayList<>(perSecond.keySet()), new ArrayList<>(perSecond.values()))
+                .setMarker(SeriesMarkers.NONE);
+    }
+
+    /** By seconds since it struck. */
+    private static SortedMap<Double, Double> perSecond(Timeline timeline, boolean writes) {
+        SortedMap<Double, Double> perSecond = new TreeMap<>();
+        long first = Math.round(timeline.beginMillis() / Timeline.STEP_MILLIS);
+        long last = Math.round(timeline.endMillis() / Timeline.STEP_MILLIS);
+        // Of the first and the last step only a part was seen.
+        for (long step = first + 1; step < last - 1; step++) {
+            perSecond.put(step * Timeline.STEP_MILLIS / MILLIS_PER_SECOND, 0.0);
+        }
+        timeline.regions().stream()
+                .filter(seen -> seen.writes() == writes)
+                .map(Seen::steps)
+                .flatMap(List::stream)
+                .forEach(step -> perSecond.computeIfPresent(
+                        step.atMillis() / MILLIS_PER_SECOND,
+                        (at, sum) -> sum + step.succeeded() * MILLIS_PER_SECOND / Timeline.STEP_MILLIS));
+        return perSecond;
+    }
+}

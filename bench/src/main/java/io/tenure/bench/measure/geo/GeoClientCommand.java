@@ -1,0 +1,96 @@
+package io.tenure.bench.measure.geo;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code bench.jar geo-client}: what {@code bench/run-geo.sh --inventory} runs on each host. */
+@Command(
+        name = "geo-client",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "The load client of one region. Prints a line of JSON.",
+            "trips: measures the way to each node; load: measures the cluster; watch: makes the file --while, then reads"
+                    + " and writes until it is gone, and tells when that succeeded, after a line that says when it begins.",
+            "lead: has the node in --region lead, and prints when it began to and when it did, in milliseconds since 1970;"
+                    + " leader: prints the region of the node that leads."
+        })
+public final class GeoClientCommand implements Callable<Integer> {
+    private enum Action {
+        TRIPS,
+        LEAD,
+        LOAD,
+        WATCH,
+        LEADER
+    }
+
+    @Parameters(paramLabel = "ACTION", description = "trips, lead, load, watch or leader")
+    private Action action;
+
+    @Option(names = "--cluster", paramLabel = "H:P,...", required = true, split = ",", description = "nodes, by id")
+    private List<String> cluster;
+
+    @Option(names = "--regions", paramLabel = "A,B,...", required = true, split = ",", description = "their regions")
+    private List<String> regions;
+
+    @Option(names = "--region", paramLabel = "R", required = true, description = "of this client")
+    private String region;
+
+    @Option(names = "--seconds", paramLabel = "S", description = "window of each load (${DEFAULT-VALUE})")
+    private double seconds = 10;
+
+    @Option(names = "--warmup", paramLabel = "S", description = "seconds before each window (${DEFAULT-VALUE})")
+    private double warmupSeconds = 2;
+
+    @Option(names = "--while", paramLabel = "FILE", description = "watch goes on as long as it is there")
+    private Path file = Path.of("watching");
+
+    @Option(names = "--seconds-max", paramLabel = "S", description = "watch ends then all the same (${DEFAULT-VALUE})")
+    private double secondsMax = 600;
+
+    @Option(names = "--rate", paramLabel = "R", description = "operations per second of watch (${DEFAULT-VALUE})")
+    private double opsPerSecond = 200;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (cluster.size() != regions.size() || !regions.contains(region)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--regions names one for each node of --cluster, and --region is one of them");
+        }
+        if (!(seconds > 0) || !(warmupSeconds >= 0) || !(opsPerSecond > 0)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--seconds and --rate must be greater than 0, and --warmup not negative");
+        }
+        RegionClient client = new RegionClient(region, regions, cluster);
+        switch (action) {
+            case TRIPS ->
+                print(new ClientResults(
+                        region, regions, client.roundTrips(), "", RegionClient.host(), List.of(), List.of()));
+            case LEAD -> {
+                System.out.println(System.currentTimeMillis());
+                client.lead(region);
+                System.out.println(System.currentTimeMillis());
+            }
+            case LOAD -> print(client.load(warmupSeconds, seconds));
+            case WATCH -> print(client.watch(opsPerSecond, file, secondsMax));
+            case LEADER -> System.out.println(client.leader());
+        }
+        return 0;
+    }
+
+    private static void print(Object results) throws IOException {
+        System.out.println(new ObjectMapper().writeValueAsString(results));
+    }
+}

@@ -1,0 +1,52 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.KeyDistribution;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.Workload;
+import java.util.List;
+
+/**
+ * How long and how much.
+ *
+ * @param warmupSeconds before each measured window
+ * @param seconds of each measured window
+ * @param faults what happens to the leader, in this order
+ * @param faultSeconds how long each lasts before it is mended, and how long clients go on after that
+ * @param opsPerSecond of each region's clients meanwhile, half reads, half writes
+ */
+record GeoPlan(double warmupSeconds, double seconds, List<Fault> faults, double faultSeconds, double opsPerSecond) {
+    static final int KEYS = 1_000;
+    static final int KEY_BYTES = 16;
+    static final int VALUE_BYTES = 100;
+    /** Windows that are of no account: with five nodes on two cores, compilers take half of them for as long. */
+    static final List<Line> WARMUP = List.of(Line.MANY_SETS, Line.SET, Line.SET, Line.SET);
+
+    /** Of each region: with etcd each has a connection of its own, which takes three descriptors of this process. */
+    private static final int OUTSTANDING_MAX = 512;
+
+    GeoPlan {
+        faults = List.copyOf(faults);
+    }
+
+    static LoadPlan of(Line line) {
+        return load(line.workload(), line.outstanding(), line.opsPerSecond());
+    }
+
+    /** What clients do while something happens to the leader. */
+    static LoadPlan duringFaults(double opsPerSecond) {
+        return load(Workload.MIXED, OUTSTANDING_MAX, opsPerSecond);
+    }
+
+    private static LoadPlan load(Workload workload, int outstanding, double opsPerSecond) {
+        return new LoadPlan(
+                workload,
+                outstanding,
+                opsPerSecond,
+                KEYS,
+                KeyDistribution.UNIFORM,
+                "key-",
+                KEY_BYTES,
+                VALUE_BYTES,
+                false);
+    }
+}

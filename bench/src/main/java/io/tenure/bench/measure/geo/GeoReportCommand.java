@@ -1,0 +1,151 @@
+package io.tenure.bench.measure.geo;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.command.InputFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code bench.jar geo-report}: puts together what the load clients of all hosts said. */
+@Command(
+        name = "geo-report",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Puts together what the load clients of all hosts said. Given --best, it prints the region in which a leader is"
+                    + " best instead.",
+            "Exit code 3: the leader changed while it was measured, so that the figures mean nothing."
+        })
+public final class GeoReportCommand implements Callable<Integer> {
+    private static final int FILE_BYTES_MAX = 64 << 20;
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int LEADER_CHANGED = 3;
+
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "one of each region")
+    private List<Path> files;
+
+    @Option(names = "--best", description = "print where writes of all regions take the least time")
+    private boolean best;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "where the results go (here)")
+    private Path out = Path.of(".");
+
+    @Option(
+            names = "--faults",
+            paramLabel = "DIR",
+            description = "a directory for each fault: fault.json, and what each client said that watched it")
+    private Path faults;
+
+    @Option(names = "--fault-seconds", paramLabel = "S", description = "how long each was watched after it was healed")
+    private double faultSeconds = 6;
+
+    @Option(names = "--fact", paramLabel = "NAME=TEXT", description = "on how it was measured; several")
+    private Map<String, String> facts = new LinkedHashMap<>();
+
+    @Override
+    public Integer call() throws IOException {
+        Map<String, ClientResults> clients = new LinkedHashMap<>();
+        for (Path file : files) {
+            ClientResults client = JSON.readValue(read(file), ClientResults.class);
+            clients.put(client.region(), client);
+        }
+        RoundTrips trips = trips(clients);
+        if (best) {
+            System.out.println(trips.bestLeader());
+            return 0;
+        }
+        Set<String> leaders =
+                clients.values().stream().map(ClientResults::leader).collect(Collectors.toSet());
+        if (leaders.size() > 1 || leaders.contains("")) {
+            System.err.println("geo-report: the leader changed while it was measured");
+            clients.values().stream()
+                    .flatMap(client -> client.troubles().stream())
+                    .forEach(trouble -> System.err.println("  " + trouble));
+            return LEADER_CHANGED;
+        }
+        String leader = leaders.iterator().next();
+        System.out.println(ResultFiles.write(out, results(clients, trips, leader)));
+        return 0;
+    }
+
+    private static RoundTrips trips(Map<String, ClientResults> clients) {
+        List<String> regions = clients.values().iterator().next().regions();
+        if (!clients.keySet().containsAll(regions)) {
+            throw new IllegalStateException("results of " + clients.keySet() + ", and nodes in " + regions);
+        }
+        return RoundTrips.of(
+                regions, (from, to) -> clients.get(from).roundTrips().get(regions.indexOf(to)));
+    }
+
+    private GeoResults results(Map<String, ClientResults> clients, RoundTrips trips, String leader) throws IOException {
+        List<RegionFigures> figures = new ArrayList<>();
+        List<String> troubles = new ArrayList<>();
+        Map<String, String> hosts = new LinkedHashMap<>();
+        for (String region : trips.regions()) {
+            ClientResults client = clients.get(region);
+            figures.addAll(client.figures());
+            troubles.addAll(client.troubles());
+            hosts.put("host in " + region, client.host());
+        }
+        Map<String, String> plan = new LinkedHashMap<>();
+        plan.put("date", LocalDate.now(ZoneOffset.UTC).toString());
+        plan.putAll(facts);
+        SystemNote note = new SystemNote(TenureSystem.NAME, TenureSystem.version(), TenureSystem.SETTINGS, List.of());
+        return new GeoResults(
+                "Across regions: " + String.join(", ", trips.regions()),
+                "each on a host of its own",
+                null,
+                trips,
+                hosts,
+                plan,
+                List.of(new SystemResults(note, leader, figures, timelines(), troubles)),
+                List.of("Nobody was cut off: that is what --local is for."));
+    }
+
+    /** In the order in which they were played. */
+    private List<Timeline> timelines() throws IOException {
+        if (faults == null) {
+            return List.of();
+        }
+        SortedMap<Long, Timeline> timelines = new TreeMap<>();
+        for (Path folder : filesIn(faults)) {
+            Path what = folder.resolve("fault.json");
+            PlayedFault fault = JSON.readValue(read(what), PlayedFault.class);
+            List<ClientWatch> clients = new ArrayList<>();
+            for (Path file : filesIn(folder)) {
+                if (!file.equals(what)) {
+                    List<String> lines = read(file).lines().toList();
+                    clients.add(JSON.readValue(lines.get(lines.size() - 1), ClientWatch.class));
+                }
+            }
+            timelines.put(fault.strike(), fault.with(clients, faultSeconds));
+        }
+        return List.copyOf(timelines.values());
+    }
+
+    private static String read(Path file) throws IOException {
+        return new String(InputFile.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        }
+    }
+}

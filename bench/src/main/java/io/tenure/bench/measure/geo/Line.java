@@ -1,0 +1,67 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.load.Workload;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is measured in each region, in all of them at the same time.
+ *
+ * @param reads how it reads
+ * @param opsPerSecond pace in each region: latencies count from the time at which an operation was to begin; 0 for as
+ *     fast as it goes
+ * @param outstanding operations under way at most in each region
+ */
+record Line(String name, Workload workload, ReadOptions reads, double opsPerSecond, int outstanding, Floor floor) {
+    private static final int MANY = 256;
+    private static final ReadOptions BY_LEASE = ReadOptions.of(ReadMode.LEASE);
+
+    /** The one with which clients go on while something happens to the leader. */
+    static final Line SET = steady("SET", Workload.SET, BY_LEASE, Floor.TO_LEADER_AND_MAJORITY);
+
+    /** Keeps everybody busy. */
+    static final Line MANY_SETS = busy("SET", Workload.SET, Floor.TO_LEADER_AND_MAJORITY);
+
+    /** All of Tenure's; a new mode of reads is a line here. */
+    static final List<Line> TENURE = List.of(
+            SET,
+            get("GET lease", BY_LEASE, Floor.TO_LEADER),
+            get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY),
+            get("GET follower", ReadOptions.of(ReadMode.FOLLOWER), Floor.TO_NEAREST_AND_LEADER),
+            get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), Floor.TO_NEAREST),
+            get("GET session", ReadOptions.of(ReadMode.SESSION), Floor.TO_NEAREST),
+            MANY_SETS,
+            busy("GET", Workload.GET, Floor.TO_LEADER));
+
+    /** Latencies of systems whose linearizable reads are confirmed by a majority. */
+    static final List<Line> QUORUM_READS = TENURE.stream()
+            .filter(line -> line.opsPerSecond > 0 && line.floor == Floor.TO_LEADER_AND_MAJORITY)
+            .toList();
+
+    /** A pace at which no operation waits for another: what counts is latency. */
+    private static Line steady(String name, Workload workload, ReadOptions reads, Floor floor) {
+        return new Line(name, workload, reads, 100, 4_096, floor);
+    }
+
+    private static Line get(String name, ReadOptions reads, Floor floor) {
+        return steady(name, Workload.GET, reads, floor);
+    }
+
+    /** So many under way that they do wait: what counts is throughput. */
+    private static Line busy(String name, Workload workload, Floor floor) {
+        return new Line(name + " x" + MANY, workload, BY_LEASE, 0, MANY, floor);
+    }
+
+    /** How much of it there is, in words. */
+    String pace() {
+        return opsPerSecond > 0 ? (long) opsPerSecond + "/s" : outstanding + " in flight";
+    }
+
+    /** The one of this name. */
+    static Optional<Line> named(String name) {
+        return TENURE.stream().filter(line -> line.name.equals(name)).findFirst();
+    }
+}

@@ -1,0 +1,66 @@
+package io.tenure.bench.measure.geo;
+
+import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.history.Operation;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * When a fault struck and what came before and after, in nanoseconds on the clock that its clients' operations are told by.
+ *
+ * @param begin since when it was watched
+ * @param struck when whatever was done to the leader had been done
+ * @param end until when it was watched
+ */
+record Moments(long begin, long strike, long struck, long mended, long end) {
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    /** All that is told of a fault. */
+    Timeline timeline(String fault, String description, String leader, String nextLeader, List<Seen> regions) {
+        return new Timeline(
+                fault,
+                description,
+                leader,
+                (begin - strike) / NANOS_PER_MILLI,
+                (struck - strike) / NANOS_PER_MILLI,
+                (mended - strike) / NANOS_PER_MILLI,
+                (end - strike) / NANOS_PER_MILLI,
+                nextLeader,
+                regions);
+    }
+
+    /**
+     * What clients of a region saw.
+     *
+     * @param firstError empty if there was none
+     */
+    Seen seen(String region, Operation.Kind kind, Collection<Operation> operations, String firstError) {
+        SuccessTimes times = new SuccessTimes();
+        long errors = 0;
+        long unknown = 0;
+        for (Operation operation : operations) {
+            if (operation.kind() != kind) {
+                continue;
+            }
+            switch (operation.outcome()) {
+                case OK -> {
+                    if (operation.returned() >= begin && operation.returned() <= end) {
+                        times.add(operation.returned() - strike, operation.returned() - operation.invoke());
+                    }
+                }
+                case FAIL -> errors++;
+                case UNKNOWN -> unknown++;
+            }
+        }
+        return new Seen(
+                region,
+                kind == Operation.Kind.WRITE,
+                times.longestGapMillis(0, mended - strike, false, end - strike),
+                times.longestGapMillis(mended - strike, end - strike, true, end - strike),
+                times.longestGapMillis(begin - strike, 0, true, 0),
+                errors,
+                unknown,
+                firstError,
+                times.steps());
+    }
+}

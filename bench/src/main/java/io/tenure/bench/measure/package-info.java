@@ -1,0 +1,2 @@
+/** Commands that measure throughput, latency and resource use. */
+package io.tenure.bench.measure;

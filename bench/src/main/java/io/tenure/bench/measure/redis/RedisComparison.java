@@ -1,0 +1,179 @@
+package io.tenure.bench.measure.redis;
+
+import io.tenure.bench.measure.redis.Cell.Door;
+import io.tenure.bench.measure.redis.RespLoad.Sample;
+import io.tenure.bench.measure.redis.Traffic.Verb;
+import io.tenure.bench.measure.redis.Traffic.Wait;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.ProcessCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Starts both systems once, fills and warms them, and has them take turns under the same loads. */
+final class RedisComparison {
+    static final int CONNECTIONS = 50;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int PRELOAD_PIPELINE = 16;
+    private static final int PRELOAD_ATTEMPTS = 5;
+
+    /** Short, so that compilers see all loads before they settle on one. */
+    private static final double SETTLE_SLICE_SECONDS = 0.5;
+
+    /** Redis has nothing to compile; its loads are there for the generator's sake. */
+    private static final double SETTLE_SHARE_OF_REDIS = 0.1;
+
+    /**
+     * What is to be measured.
+     *
+     * @param redisServer the program
+     * @param settleSeconds of all loads in turn, once
+     * @param warmupSeconds before each window
+     */
+    record Plan(
+            ClusterPlan tenure,
+            String redisServer,
+            RedisServers.Fsync replicaFsync,
+            int keys,
+            int rounds,
+            double settleSeconds,
+            double warmupSeconds,
+            double seconds) {}
+
+    /**
+     * What was measured.
+     *
+     * @param redisVersion empty if Redis was left out
+     * @param samples one for each round
+     * @param remarks all that went otherwise than planned
+     */
+    record Results(String redisVersion, Map<Cell, List<Sample>> samples, List<String> remarks) {}
+
+    private final Plan plan;
+    private final Consumer<String> progress;
+    private final RedisPorts ports;
+    private final ProcessCluster cluster;
+    private final RedisServers redis;
+    private final List<String> remarks = new ArrayList<>();
+
+    private RedisComparison(
+            Plan plan, Consumer<String> progress, RedisPorts ports, ProcessCluster cluster, RedisServers redis) {
+        this.plan = plan;
+        this.progress = progress;
+        this.ports = ports;
+        this.cluster = cluster;
+        this.redis = redis;
+    }
+
+    static Results run(Plan plan, Consumer<String> progress) throws IOException, InterruptedException {
+        RedisPorts ports = new RedisPorts(plan.tenure().nodes());
+        try (ProcessCluster cluster = new ProcessCluster(plan.tenure(), ports);
+                RedisServers redis = new RedisServers()) {
+            return new RedisComparison(plan, progress, ports, cluster, redis).compare();
+        }
+    }
+
+    private Results compare() throws IOException, InterruptedException {
+        cluster.startAll();
+        String version = startRedis();
+        List<Door> doors = version.isEmpty() ? List.of(Door.LEADER, Door.FOLLOWER) : List.of(Door.values());
+        preload(Door.LEADER);
+        if (doors.contains(Door.REDIS)) {
+            preload(Door.REDIS);
+        }
+        settle(cells(doors, 0));
+        Map<Cell, List<Sample>> samples = new LinkedHashMap<>();
+        for (int round = 1; round <= plan.rounds(); round++) {
+            for (Cell cell : cells(doors, round - 1)) {
+                samples.computeIfAbsent(cell, first -> new ArrayList<>()).add(measure(cell, round));
+            }
+        }
+        return new Results(version, samples, remarks);
+    }
+
+    private String startRedis() throws InterruptedException {
+        try {
+            return redis.start(
+                    plan.redisServer(), plan.replicaFsync(), plan.tenure().folder());
+        } catch (IOException e) {
+            redis.close();
+            remark("Redis is left out: " + e.getMessage());
+            return "";
+        }
+    }
+
+    /** Row by row, so that what is compared is close in time; who is first changes from round to round. */
+    private static List<Cell> cells(List<Door> doors, int firstDoor) {
+        List<Cell> cells = new ArrayList<>();
+        for (Traffic row : Cell.ROWS) {
+            for (int i = 0; i < doors.size(); i++) {
+                cells.add(Cell.of(doors.get((firstDoor + i) % doors.size()), row));
+            }
+        }
+        return cells.stream().distinct().toList();
+    }
+
+    private void preload(Door door) throws IOException, InterruptedException {
+        Cell cell = Cell.of(door, new Traffic(Verb.SET, PRELOAD_PIPELINE, Wait.AFTER_PIPELINE));
+        for (int attempt = 0; attempt < PRELOAD_ATTEMPTS; attempt++) {
+            try (RespLoad load = connect(cell, cluster.awaitLeader(PATIENCE))) {
+                if (load.coverAllKeys()) {
+                    return;
+                }
+            }
+        }
+        throw new IOException("the keys could not be written without an error: " + name(cell));
+    }
+
+    private void settle(List<Cell> cells) throws IOException, InterruptedException {
+        progress.accept("all loads in turn for " + plan.settleSeconds() + " s");
+        long start = System.nanoTime();
+        for (int turn = 0; (System.nanoTime() - start) / 1e9 < plan.settleSeconds(); turn++) {
+            Cell cell = cells.get(turn % cells.size());
+            try (RespLoad load = connect(cell, cluster.awaitLeader(PATIENCE))) {
+                load.measure(0, SETTLE_SLICE_SECONDS * (cell.door() == Door.REDIS ? SETTLE_SHARE_OF_REDIS : 1));
+            }
+        }
+    }
+
+    private Sample measure(Cell cell, int round) throws IOException, InterruptedException {
+        ProcessCluster.Leader leader = cluster.awaitLeader(PATIENCE);
+        String what = "round " + round + ", " + name(cell);
+        Sample sample;
+        try (RespLoad load = connect(cell, leader)) {
+            sample = load.measure(plan.warmupSeconds(), plan.seconds());
+        }
+        progress.accept(String.format(Locale.ROOT, "%s: %,.0f/s", what, sample.perSecond()));
+        if (sample.errors() > 0) {
+            remark(what + ": " + sample.errors() + " errors, which are not counted; the first: " + sample.firstError());
+        }
+        if (!cluster.awaitLeader(PATIENCE).equals(leader)) {
+            remark(what + ": Tenure had an election meanwhile");
+        }
+        return sample;
+    }
+
+    private RespLoad connect(Cell cell, ProcessCluster.Leader leader) throws IOException {
+        int port = switch (cell.door()) {
+            case REDIS -> redis.port();
+            case LEADER -> ports.of(leader.id());
+            case FOLLOWER -> ports.of((leader.id() + 1) % plan.tenure().nodes());
+        };
+        return new RespLoad(port, CONNECTIONS, plan.keys(), cell.traffic());
+    }
+
+    private static String name(Cell cell) {
+        return RedisReport.name(cell.door()) + ", " + RedisReport.name(cell.traffic());
+    }
+
+    private void remark(String text) {
+        remarks.add(text);
+        progress.accept(text);
+    }
+}

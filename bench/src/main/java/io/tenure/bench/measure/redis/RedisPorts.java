@@ -1,0 +1,38 @@
+package io.tenure.bench.measure.redis;
+
+import io.tenure.bench.process.Surroundings;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/** Gives each node of a cluster a free port for Redis clients: the one that forwards. */
+final class RedisPorts implements Surroundings {
+    private final List<Integer> ports;
+    private final IntFunction<List<String>> more;
+
+    RedisPorts(int nodes) throws IOException {
+        this(nodes, id -> List.of());
+    }
+
+    /**
+     * Finds the ports.
+     *
+     * @param more further settings of a node's section {@code redis}, each as {@code name: value}
+     */
+    RedisPorts(int nodes, IntFunction<List<String>> more) throws IOException {
+        ports = FreePorts.find(nodes);
+        this.more = more;
+    }
+
+    int of(int id) {
+        return ports.get(id);
+    }
+
+    @Override
+    public List<String> settings(int id) {
+        StringBuilder section = new StringBuilder("redis: {port: " + of(id));
+        more.apply(id).forEach(setting -> section.append(", ").append(setting));
+        return List.of(section + "}");
+    }
+}

@@ -1,0 +1,173 @@
+package io.tenure.bench.measure.redis;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tenure.bench.load.Median;
+import io.tenure.bench.measure.compare.Driver;
+import io.tenure.bench.measure.redis.Cell.Door;
+import io.tenure.bench.measure.redis.RespLoad.Sample;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** The results of the comparison with Redis, for people and for programs. */
+record RedisReport(RedisComparison.Plan plan, RedisComparison.Results results, Map<String, String> machine) {
+    private static final String FIGURES = """
+
+            ## Figures
+
+            | per second | Redis | Tenure, leader | leader / Redis | Tenure, follower | follower / Redis |
+            |---|---:|---:|---:|---:|---:|
+            """;
+
+    private static final String ROUNDS = """
+
+            ## Rounds
+
+            The generator is one thread, and shares the machine with the servers. Where it takes nearly a whole core, the figure is its limit.
+
+            | | per second, in each round | cores taken by the generator |
+            |---|---|---:|
+            """;
+
+    private static final String SETTINGS = """
+
+            ## What is compared
+
+            - **Redis{version}**: a primary with `appendfsync always` and two replicas with `appendfsync {fsync}`, all with `appendonly yes` and \
+            `save ""`. SETs are followed by `WAIT 1 0`, and count when that is answered. GET is answered by the primary, which does not make \
+            sure that it still is the primary.
+            - WAIT itself does not wait for the replica's disk: it asks whether a replica has received a write. But a replica of Redis 7.0 with \
+            `appendfsync always` syncs what it has received before its answer leaves; with `everysec` it does not (`--replica-fsync`).
+            - Redis takes no further command of a connection while its WAIT is open, so a WAIT after each SET undoes a pipeline. One WAIT \
+            after the pipeline covers all its SETs, and is the fairer comparison.
+            - **Tenure**: three nodes, default settings, dump.txt on. OK means synced to disk on a majority, so it is sent no WAIT, and \
+            its figure for a pipeline of SETs stands in both rows. GET is linearizable. *Leader* is the leader's `redis.port`; *follower* \
+            is that of another node, which forwards.
+            """;
+
+    static String name(Door door) {
+        return switch (door) {
+            case REDIS -> "Redis";
+            case LEADER -> "Tenure, leader";
+            case FOLLOWER -> "Tenure, follower";
+        };
+    }
+
+    static String name(Traffic traffic) {
+        String waits = switch (traffic.waits()) {
+            case NEVER -> "";
+            case AFTER_EACH -> ", WAIT after each SET";
+            case AFTER_PIPELINE -> ", one WAIT after the pipeline";
+        };
+        return traffic.verb() + ", pipeline of " + traffic.pipeline() + waits;
+    }
+
+    String markdown() {
+        StringBuilder page = new StringBuilder("# Beside Redis\n\n").append(method());
+        machine.forEach((fact, value) -> page.append("- " + fact + ": " + value + "\n"));
+        page.append(FIGURES);
+        for (Traffic row : Cell.ROWS) {
+            page.append(row(
+                    name(row),
+                    text("%,.0f", rate(Door.REDIS, row)),
+                    text("%,.0f", rate(Door.LEADER, row)),
+                    text("%.2fx", ratio(Door.LEADER, row)),
+                    text("%,.0f", rate(Door.FOLLOWER, row)),
+                    text("%.2fx", ratio(Door.FOLLOWER, row))));
+        }
+        page.append(results.remarks().isEmpty() ? "" : "\n");
+        results.remarks().forEach(remark -> page.append("- " + remark + "\n"));
+        page.append(SETTINGS.replace("{version}", (" " + results.redisVersion()).stripTrailing())
+                .replace("{fsync}", plan.replicaFsync().word()));
+        page.append(ROUNDS);
+        results.samples()
+                .forEach((cell, samples) -> page.append(row(
+                        name(cell.door()) + ": " + name(cell.traffic()),
+                        samples.stream()
+                                .map(sample -> text("%,.0f", OptionalDouble.of(sample.perSecond())))
+                                .collect(Collectors.joining("; ")),
+                        text("%.2f", median(cell, Sample::generatorCores)))));
+        return page.toString();
+    }
+
+    private String method() {
+        return String.format(
+                Locale.ROOT,
+                "Three processes of each system on one machine, loopback, the same disk. One load generator for both, which checks every"
+                        + " answer: %d connections, each of which sends a pipeline when the last is answered; %d-byte keys, %,d of them,"
+                        + " %d-byte values. Both systems stay up: after %s s of all loads in turn they take turns in windows of %s s, each"
+                        + " after %s s of warm-up. Medians over rounds, of which there were %d.\n\n",
+                RedisComparison.CONNECTIONS,
+                Driver.KEY_BYTES,
+                plan.keys(),
+                Driver.VALUE_BYTES,
+                plain(plan.settleSeconds()),
+                plain(plan.seconds()),
+                plain(plan.warmupSeconds()),
+                plan.rounds());
+    }
+
+    String json() {
+        ObjectMapper mapper = new ObjectMapper();
+        ObjectNode all = mapper.createObjectNode();
+        all.set("machine", mapper.valueToTree(machine));
+        all.put("redisVersion", results.redisVersion());
+        all.putObject("plan")
+                .put("connections", RedisComparison.CONNECTIONS)
+                .put("keys", plan.keys())
+                .put("keyBytes", Driver.KEY_BYTES)
+                .put("valueBytes", Driver.VALUE_BYTES)
+                .put("replicaFsync", plan.replicaFsync().word())
+                .put("rounds", plan.rounds())
+                .put("settleSeconds", plan.settleSeconds())
+                .put("warmupSeconds", plan.warmupSeconds())
+                .put("seconds", plan.seconds());
+        ArrayNode rows = all.putArray("rows");
+        for (Traffic row : Cell.ROWS) {
+            ObjectNode line = rows.addObject().put("name", name(row));
+            for (Door door : Door.values()) {
+                rate(door, row).ifPresent(rate -> {
+                    ObjectNode figure = line.putObject(door.name().toLowerCase(Locale.ROOT));
+                    figure.put("perSecond", rate);
+                    ratio(door, row).ifPresent(ratio -> figure.put("timesRedis", ratio));
+                    figure.set("rounds", mapper.valueToTree(results.samples().get(Cell.of(door, row))));
+                });
+            }
+        }
+        all.set("remarks", mapper.valueToTree(results.remarks()));
+        return all.toPrettyString() + "\n";
+    }
+
+    private OptionalDouble rate(Door door, Traffic row) {
+        return median(Cell.of(door, row), Sample::perSecond);
+    }
+
+    private OptionalDouble ratio(Door door, Traffic row) {
+        double redis = rate(Door.REDIS, row).orElse(0);
+        return redis > 0 ? OptionalDouble.of(rate(door, row).orElseThrow() / redis) : OptionalDouble.empty();
+    }
+
+    private OptionalDouble median(Cell cell, ToDoubleFunction<Sample> figure) {
+        return Median.of(results.samples().getOrDefault(cell, List.of()).stream()
+                .mapToDouble(figure)
+                .toArray());
+    }
+
+    private static String row(String... cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    private static String text(String format, OptionalDouble figure) {
+        return figure.isPresent() ? String.format(Locale.ROOT, format, figure.getAsDouble()) : "-";
+    }
+
+    private static String plain(double number) {
+        return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+    }
+}

@@ -1,0 +1,254 @@
+package io.tenure.bench.measure.redis;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/**
+ * A load in the Redis protocol on one port of loopback: many connections, the caller's thread, no allocation for a command. Every
+ * answer is checked. An error is counted, and its command is not; any other wrong answer ends the load with an exception.
+ */
+final class RespLoad implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final Traffic traffic;
+    private final int keys;
+    private final Wire wire;
+    private final Selector selector;
+    private final List<Connection> connections = new ArrayList<>();
+    private final Consumer<SelectionKey> onReady = this::onReady;
+    private final SplittableRandom random = new SplittableRandom();
+
+    /** Shared by all connections, and outside the heap: the JDK would copy to and from such a one. */
+    private final ByteBuffer transfer;
+
+    private boolean isInOrder;
+    private long sent;
+    private long sentMax;
+    private int underWay;
+    private long done;
+    private long errors;
+    private String firstError = "";
+
+    /**
+     * What came of a window.
+     *
+     * @param perSecond SETs or GETs of pipelines that were answered to their end, WAIT included
+     * @param generatorCores how much of a core the load took for itself
+     * @param errors before and after the window, too
+     */
+    record Sample(double perSecond, double generatorCores, long errors, String firstError) {}
+
+    RespLoad(int port, int connectionCount, int keys, Traffic traffic) throws IOException {
+        this.traffic = traffic;
+        this.keys = keys;
+        wire = new Wire(keys);
+        transfer = ByteBuffer.allocateDirect(traffic.pipeline() * Wire.BYTES_MAX);
+        selector = Selector.open();
+        try {
+            for (int i = 0; i < connectionCount; i++) {
+                Connection connection = new Connection(SocketChannel.open());
+                connections.add(connection);
+                connection.connect(port);
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Asks for every key in turn, and says whether all were done. */
+    boolean coverAllKeys() throws IOException {
+        isInOrder = true;
+        begin(keys);
+        finish();
+        return errors == 0;
+    }
+
+    /** Asks for keys at random. */
+    Sample measure(double warmupSeconds, double seconds) throws IOException {
+        begin(Long.MAX_VALUE);
+        runFor(warmupSeconds);
+        long doneBefore = done;
+        long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        double nanos = runFor(seconds);
+        long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
+        double perSecond = (done - doneBefore) * 1e9 / nanos;
+        sentMax = 0;
+        finish();
+        return new Sample(perSecond, cpu / nanos, errors, firstError);
+    }
+
+    private void begin(long commands) throws IOException {
+        sent = 0;
+        sentMax = commands;
+        errors = 0;
+        for (Connection connection : connections) {
+            connection.sendNext();
+        }
+    }
+
+    /** Returns the nanoseconds that it took. */
+    private double runFor(double seconds) throws IOException {
+        long start = System.nanoTime();
+        double nanos = 0;
+        while (nanos < seconds * 1e9) {
+            select(1 + (long) (seconds * 1e3 - nanos / 1e6));
+            nanos = (double) (System.nanoTime() - start);
+        }
+        return nanos;
+    }
+
+    private void finish() throws IOException {
+        while (underWay > 0) {
+            if (select(PATIENCE.toMillis()) == 0) {
+                throw new IOException(underWay + " connections got no answer in " + PATIENCE.toSeconds() + " s");
+            }
+        }
+    }
+
+    private int select(long millis) throws IOException {
+        try {
+            return selector.select(onReady, millis);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void onReady(SelectionKey ready) {
+        try {
+            ((Connection) ready.attachment()).read();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        selector.close();
+        for (Connection connection : connections) {
+            connection.channel.close();
+        }
+    }
+
+    private final class Connection {
+        /** Stands for a WAIT among the keys that were asked for. */
+        private static final int WAIT = -1;
+
+        private final SocketChannel channel;
+        private final int[] asked = new int[2 * traffic.pipeline()];
+        private final byte[] in = new byte[2 * transfer.capacity()];
+        private int askedCount;
+        private int answered;
+        private int held;
+        private int good;
+
+        Connection(SocketChannel channel) {
+            this.channel = channel;
+        }
+
+        void connect(int port) throws IOException {
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
+        }
+
+        void sendNext() throws IOException {
+            askedCount = 0;
+            answered = 0;
+            good = 0;
+            if (sent >= sentMax) {
+                return;
+            }
+            transfer.clear();
+            for (int place = 0; place < traffic.pipeline(); place++, sent++) {
+                int key = isInOrder ? (int) (sent % keys) : random.nextInt(keys);
+                asked[askedCount++] = key;
+                if (traffic.verb() == Traffic.Verb.SET) {
+                    wire.putSet(transfer, key, random);
+                } else {
+                    wire.putGet(transfer, key);
+                }
+                if (traffic.waitsAfter(place)) {
+                    asked[askedCount++] = WAIT;
+                    Wire.putWait(transfer);
+                }
+            }
+            channel.write(transfer.flip());
+            // All before it is answered, so the socket's buffer is empty.
+            if (transfer.hasRemaining()) {
+                throw new IOException("a socket does not take a pipeline of " + transfer.limit() + " bytes");
+            }
+            underWay++;
+        }
+
+        void read() throws IOException {
+            int count = channel.read(transfer.clear());
+            if (count < 0) {
+                throw new EOFException("the server has closed a connection");
+            }
+            if (count > in.length - held) {
+                throw wrong(0, held);
+            }
+            transfer.get(0, in, held, count);
+            held += count;
+            int from = 0;
+            for (int to = Wire.endOfAnswer(in, 0, held); to >= 0; to = Wire.endOfAnswer(in, from, held)) {
+                check(from, to);
+                from = to;
+            }
+            held -= from;
+            System.arraycopy(in, from, in, 0, held);
+            if (from > 0 && answered == askedCount) {
+                done += good;
+                underWay--;
+                sendNext();
+            }
+        }
+
+        private void check(int from, int to) throws IOException {
+            if (answered == askedCount) {
+                throw wrong(from, to);
+            }
+            int key = asked[answered++];
+            if (key != WAIT && in[from] == '-') {
+                firstError = errors++ == 0 ? text(from, to) : firstError;
+            } else if (!isRight(key, from, to)) {
+                throw wrong(from, to);
+            } else if (key != WAIT) {
+                good++;
+            }
+        }
+
+        private boolean isRight(int key, int from, int to) {
+            if (key == WAIT) {
+                return Wire.isReplicated(in, from, to);
+            }
+            return traffic.verb() == Traffic.Verb.SET ? Wire.isOk(in, from, to) : wire.isValueOf(key, in, from, to);
+        }
+
+        private IOException wrong(int from, int to) {
+            return new IOException("a wrong answer under " + traffic.verb() + ": " + text(from, to));
+        }
+
+        private String text(int from, int to) {
+            return new String(in, from, to - from, StandardCharsets.ISO_8859_1)
+                    .replace("\r\n", " ")
+                    .strip();
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.tenure.bench.measure.stalls;
+
+import com.google.protobuf.ByteString;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.Locale;
+
+/** A {@link Caller} on the Redis or the HTTP port. It reads responses only as far as it must to find their end. */
+final class TextCaller implements Caller {
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final String CONTENT_LENGTH = "content-length:";
+
+    private final Socket socket;
+    private final InputStream in;
+    private final ByteString request;
+
+    /** The number of Redis replies to a request; 0 for HTTP. */
+    private final int replies;
+
+    private TextCaller(int port, ByteString request, int replies) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        in = new BufferedInputStream(socket.getInputStream());
+        this.request = request;
+        this.replies = replies;
+    }
+
+    /** Sends these commands, each a list of arguments, as one pipeline. */
+    static Source redis(List<List<ByteString>> commands) {
+        ByteString.Output bytes = ByteString.newOutput();
+        for (List<ByteString> command : commands) {
+            append(bytes, ByteString.copyFromUtf8("*" + command.size() + "\r\n"));
+            for (ByteString argument : command) {
+                append(
+                        bytes,
+                        ByteString.copyFromUtf8("$" + argument.size() + "\r\n")
+                                .concat(argument)
+                                .concat(ByteString.copyFromUtf8("\r\n")));
+            }
+        }
+        ByteString request = bytes.toByteString();
+        return (node, number) -> new TextCaller(node.redis(), request, commands.size());
+    }
+
+    private static void append(ByteString.Output target, ByteString bytes) {
+        target.write(bytes.toByteArray(), 0, bytes.size());
+    }
+
+    static Source http(String methodAndPath, ByteString body) {
+        ByteString request = ByteString.copyFromUtf8(
+                        methodAndPath + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.size() + "\r\n\r\n")
+                .concat(body);
+        return (node, number) -> new TextCaller(node.http(), request, 0);
+    }
+
+    @Override
+    public boolean call() throws IOException {
+        request.writeTo(socket.getOutputStream());
+        return replies == 0 ? skipHttpResponse() : skipRedisReplies(replies);
+    }
+
+    private boolean skipRedisReplies(long count) throws IOException {
+        boolean isDone = true;
+        for (long left = count; left > 0; left--) {
+            String line = line();
+            isDone &= line.charAt(0) != '-';
+            if (line.charAt(0) == '*') {
+                left += Math.max(0, Long.parseLong(line.substring(1)));
+            } else if (line.charAt(0) == '$' && line.charAt(1) != '-') {
+                in.skipNBytes(Long.parseLong(line.substring(1)) + 2);
+            }
+        }
+        return isDone;
+    }
+
+    private boolean skipHttpResponse() throws IOException {
+        boolean isDone = line().startsWith("HTTP/1.1 200");
+        long length = 0;
+        for (String line = line(); !line.isEmpty(); line = line()) {
+            if (line.toLowerCase(Locale.ROOT).startsWith(CONTENT_LENGTH)) {
+                length = Long.parseLong(line.substring(CONTENT_LENGTH.length()).strip());
+            }
+        }
+        in.skipNBytes(length);
+        return isDone;
+    }
+
+    private String line() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int unit = in.read(); unit != '\n'; unit = in.read()) {
+            if (unit < 0) {
+                throw new EOFException("the node closed the connection");
+            }
+            line.append((char) unit);
+        }
+        return line.toString().strip();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

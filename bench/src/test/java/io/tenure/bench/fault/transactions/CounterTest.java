@@ -1,0 +1,50 @@
+package io.tenure.bench.fault.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class CounterTest {
+    private static final Version ONE = new Version(3, "1");
+    private static final Version TWO = new Version(5, "2");
+
+    @Test
+    void anExactSumPasses() {
+        assertThat(check(List.of(ONE, TWO), TWO, ONE)).isEmpty();
+    }
+
+    @Test
+    void aSumIsToldTwice() {
+        assertThat(check(List.of(ONE, TWO), ONE, ONE))
+                .singleElement()
+                .asString()
+                .contains("told twice");
+        assertThat(check(List.of(ONE, TWO), ONE, new Version(5, "1")))
+                .singleElement()
+                .asString()
+                .contains("told twice");
+    }
+
+    @Test
+    void anAdditionCountsTwice() {
+        assertThat(check(List.of(ONE, TWO), TWO)).singleElement().asString().contains("is logged as 2 after 1");
+    }
+
+    @Test
+    void anAdditionIsLost() {
+        assertThat(check(List.of(ONE, new Version(5, "1")), ONE, TWO))
+                .singleElement()
+                .asString()
+                .contains("addition 2 in the log");
+    }
+
+    private static List<String> check(List<Version> log, Version... told) {
+        Violations violations = new Violations();
+        Counter counter = new Counter("n", violations);
+        List.of(told).forEach(counter::note);
+        counter.judge(Map.of("n", log));
+        return violations.list();
+    }
+}

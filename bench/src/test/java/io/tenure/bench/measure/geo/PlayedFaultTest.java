@@ -1,0 +1,48 @@
+package io.tenure.bench.measure.geo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.history.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PlayedFaultTest {
+    private static final long MILLI = 1_000_000;
+
+    private final PlayedFault crash = new PlayedFault("crash", "a", 10_000, 10_010, 14_000, "b");
+
+    /** Writes every 10 ms but from {@code quietFrom} to {@code quietTo}. */
+    private static ClientWatch client(String region, long begin, long end, long quietFrom, long quietTo) {
+        List<Operation> operations = new ArrayList<>();
+        for (long at = begin; at <= end; at += 10) {
+            if (at <= quietFrom || at >= quietTo) {
+                operations.add(Operation.write("", "", "", (at - 2) * MILLI, at * MILLI));
+            }
+        }
+        return new ClientWatch(region, begin * MILLI, end * MILLI, "", operations);
+    }
+
+    @Test
+    void clientsOnSeveralHostsAreHeldAgainstOneClock() {
+        Timeline timeline = crash.with(
+                List.of(client("a", 7_000, 30_000, 10_000, 11_500), client("b", 8_000, 30_000, 10_100, 10_900)), 6);
+        assertThat(timeline.beginMillis()).isEqualTo(-2_000);
+        assertThat(timeline.mendedMillis()).isEqualTo(4_000);
+        assertThat(timeline.endMillis()).isEqualTo(10_000);
+        assertThat(timeline.seen("a", true)).map(Seen::gapMillis).hasValue(1_500.0);
+        assertThat(timeline.seen("b", true)).map(Seen::gapMillis).hasValue(800.0);
+        assertThat(timeline.seen("b", true)).map(Seen::usualGapMillis).hasValue(10.0);
+    }
+
+    @Test
+    void clientsThatCameTooLateOrWentTooEarlyProveNothing() {
+        for (ClientWatch client :
+                List.of(client("a", 10_500, 30_000, 0, 0), client("a", 7_000, 13_000, 10_000, 11_000))) {
+            assertThatThrownBy(() -> crash.with(List.of(client), 6))
+                    .hasMessageStartingWith("the clients did not see all of the crash");
+        }
+    }
+}

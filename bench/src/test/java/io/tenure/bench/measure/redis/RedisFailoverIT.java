@@ -1,0 +1,201 @@
+package io.tenure.bench.measure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.redis.RespClient;
+import io.tenure.bench.measure.redis.Caller.Answer;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.TenureClient;
+import io.tenure.history.History;
+import io.tenure.history.Linearizability;
+import io.tenure.history.Operation;
+import io.tenure.history.Operation.Kind;
+import io.tenure.history.Operation.Outcome;
+import io.tenure.history.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three real processes with clients at the Redis port of each; the leader is killed, and then a node that forwards. */
+final class RedisFailoverIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int NODES = 3;
+
+    /** Never killed, and waits out an election: so each of its INCRs has a known outcome. The others give up before an election ends. */
+    private static final int SURVIVOR = 0;
+
+    private static final int PIPELINES_A_PHASE = 30;
+    private static final int READ_AT_ONCE = 100;
+
+    @TempDir
+    Path folder;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Map<Caller, Integer> nodeOf = new HashMap<>();
+    private final List<Future<Void>> running = new ArrayList<>();
+    private RedisPorts ports;
+    private ProcessCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        ports = new RedisPorts(NODES, id -> List.of("timeoutMillis: " + (id == SURVIVOR ? 25_000 : 200)));
+        cluster = new ProcessCluster(ClusterPlan.of(NODES, ClusterPlan.nodeJarOfThisBuild(), folder, "lan"), ports);
+        cluster.startAll();
+        cluster.awaitLeader(PATIENCE);
+    }
+
+    @AfterEach
+    void stop() {
+        nodeOf.keySet().forEach(Caller::stop);
+        threads.shutdownNow();
+        cluster.close();
+    }
+
+    @Test
+    void whatClientsWereToldHoldsAcrossKills() throws Exception {
+        cluster.ids().forEach(this::startCallers);
+        awaitSuccesses();
+        int leader = leaderOtherThanSurvivor();
+        awaitSuccesses();
+        cluster.kill(leader);
+        awaitSuccesses();
+        cluster.start(leader);
+        awaitSuccesses();
+        cluster.kill(cluster.awaitLeader(PATIENCE).id() == 1 ? 2 : 1);
+        awaitSuccesses();
+        nodeOf.keySet().forEach(Caller::stop);
+        for (Future<Void> caller : running) {
+            caller.get();
+        }
+
+        try (RespClient client = new RespClient(ports.of(SURVIVOR))) {
+            checkRegisters(client);
+            for (int id : cluster.ids()) {
+                checkCounter(client, id);
+            }
+        }
+    }
+
+    private int leaderOtherThanSurvivor() throws InterruptedException {
+        while (true) {
+            int leader = cluster.awaitLeader(PATIENCE).id();
+            if (leader != SURVIVOR) {
+                return leader;
+            }
+            try (TenureClient client = TenureClient.connect(cluster.addresses())) {
+                client.transfer();
+            }
+        }
+    }
+
+    private void startCallers(int id) {
+        List<Caller> callers = new ArrayList<>();
+        for (int pipeline : List.of(1, 8)) {
+            callers.add(new RegisterCaller("node" + id + "-by" + pipeline, ports.of(id), pipeline, true));
+        }
+        // A lone SET goes a way of its own; of these, some are under way whenever a node dies.
+        for (int writer = 0; writer < 3; writer++) {
+            callers.add(new RegisterCaller("node" + id + "-writer" + writer, ports.of(id), 1, false));
+        }
+        // Many, so that the leader dies between the append of one and its answer.
+        for (int pipeline : id == SURVIVOR ? List.of(1, 1, 1, 1, 1, 1, 4, 4) : List.of(1, 4)) {
+            callers.add(new CountingCaller("counter-" + id, ports.of(id), pipeline));
+        }
+        for (Caller caller : callers) {
+            nodeOf.put(caller, id);
+            running.add(threads.submit(caller));
+        }
+    }
+
+    /** Of every client whose node runs. */
+    private void awaitSuccesses() throws InterruptedException, ExecutionException {
+        Map<Caller, Long> wanted = new HashMap<>();
+        nodeOf.forEach(
+                (caller, id) -> wanted.put(caller, cluster.isRunning(id) ? caller.successes() + PIPELINES_A_PHASE : 0));
+        Await.await(
+                PATIENCE,
+                () -> {
+                    boolean hasAll = wanted.keySet().stream().allMatch(one -> one.successes() >= wanted.get(one));
+                    boolean hasFailed = running.stream().anyMatch(Future::isDone);
+                    return (hasAll || hasFailed) ? Boolean.TRUE : null;
+                },
+                () -> "answers for all clients. " + cluster.describe());
+        for (Future<Void> caller : running) {
+            if (caller.isDone()) {
+                caller.get();
+            }
+        }
+    }
+
+    /** The history ends with a read of every key, so that no loss goes unseen. */
+    private void checkRegisters(RespClient client) {
+        History history = new History();
+        callers(RegisterCaller.class, -1).forEach(caller -> caller.operations().forEach(history::add));
+        List<String[]> reads = history.operations().stream()
+                .map(Operation::key)
+                .distinct()
+                .map(key -> new String[] {"GET", key})
+                .toList();
+        for (int from = 0; from < reads.size(); from += READ_AT_ONCE) {
+            List<String[]> some = reads.subList(from, Math.min(reads.size(), from + READ_AT_ONCE));
+            List<Answer> answers = Caller.exchange(client, some);
+            assertThat(answers).allMatch(answer -> answer.outcome() == Outcome.OK);
+            IntStream.range(0, some.size())
+                    .forEach(i -> history.add(RegisterCaller.operation("audit", some.get(i), answers.get(i))));
+        }
+        Verdict verdict = Linearizability.STANDARD.check(history);
+        assertThat(verdict.isGood()).as(verdict.toString()).isTrue();
+        System.out.println("SETs: " + history.count(Kind.WRITE, Outcome.OK) + " done, "
+                + history.count(Kind.WRITE, Outcome.FAIL) + " not done, " + history.count(Kind.WRITE, Outcome.UNKNOWN)
+                + " unknown; GETs: " + history.count(Kind.READ, Outcome.OK));
+    }
+
+    private void checkCounter(RespClient client, int id) throws IOException {
+        List<Long> sums = new ArrayList<>();
+        long lost = 0;
+        long unknown = 0;
+        for (CountingCaller caller : callers(CountingCaller.class, id)) {
+            sums.addAll(caller.sums);
+            lost += caller.lost;
+            unknown += caller.unknown;
+        }
+        String what = "INCRs through node " + id + ": " + sums.size() + " with a sum, " + lost + " done without, "
+                + unknown + " unknown";
+        long counter = Long.parseLong(client.call("GET", "counter-" + id).replace("\"", ""));
+        assertThat(counter).as(what).isBetween(sums.size() + lost, sums.size() + lost + unknown);
+        assertThat(sums.size() - new HashSet<>(sums).size())
+                .as("sums told twice; " + what)
+                .isZero();
+        assertThat(sums.stream().filter(sum -> sum < 1 || sum > counter))
+                .as("sums that never were; " + what)
+                .isEmpty();
+        if (id == SURVIVOR) {
+            assertThat(unknown).as(what).isZero();
+        }
+        System.out.println(what);
+    }
+
+    /** Those of one node, or with -1 of all. */
+    private <C extends Caller> List<C> callers(Class<C> kind, int id) {
+        return nodeOf.keySet().stream()
+                .filter(caller -> kind.isInstance(caller) && (id < 0 || nodeOf.get(caller) == id))
+                .map(kind::cast)
+                .toList();
+    }
+}

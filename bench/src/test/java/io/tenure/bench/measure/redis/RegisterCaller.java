@@ -1,0 +1,99 @@
+package io.tenure.bench.measure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.history.Operation;
+import io.tenure.history.Operation.Kind;
+import io.tenure.history.Operation.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** SETs and GETs of a few keys that all share, and SETs of keys that nobody writes again: the loss of one can't be covered up. */
+final class RegisterCaller extends Caller {
+    private static final int SHARED_KEYS = 4;
+
+    private final String name;
+    private final int pipelineMax;
+    private final boolean sharesKeys;
+    private final SplittableRandom random = new SplittableRandom();
+    private final List<Operation> operations = new ArrayList<>();
+    private long written;
+
+    RegisterCaller(String name, int port, int pipelineMax, boolean sharesKeys) {
+        super(port);
+        this.name = name;
+        this.pipelineMax = pipelineMax;
+        this.sharesKeys = sharesKeys;
+    }
+
+    @Override
+    List<String[]> next() {
+        List<String[]> commands = new ArrayList<>();
+        for (int left = 1 + random.nextInt(pipelineMax); left > 0; left--) {
+            String shared = "shared-" + random.nextInt(SHARED_KEYS);
+            String value = name + "-" + ++written;
+            if (!sharesKeys || random.nextInt(4) == 0) {
+                commands.add(new String[] {"SET", value, value});
+            } else if (random.nextInt(3) == 0) {
+                commands.add(new String[] {"SET", shared, value});
+            } else {
+                commands.add(new String[] {"GET", shared});
+            }
+        }
+        return commands;
+    }
+
+    @Override
+    void note(List<String[]> commands, List<Answer> answers) {
+        List<Operation> pipeline = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            pipeline.add(operation(name, commands.get(i), answers.get(i)));
+        }
+        checkOrder(pipeline);
+        operations.addAll(pipeline);
+    }
+
+    /** To the checker the commands of a pipeline are concurrent. But of its SETs, a GET may see only the last one before it. */
+    private static void checkOrder(List<Operation> pipeline) {
+        Set<String> sent = new HashSet<>();
+        pipeline.stream().filter(one -> one.kind() == Kind.WRITE).forEach(write -> sent.add(write.value()));
+        Map<String, String> latest = new HashMap<>();
+        for (Operation one : pipeline) {
+            if (one.outcome() != Outcome.OK) {
+                return;
+            }
+            if (one.kind() == Kind.WRITE) {
+                latest.put(one.key(), one.value());
+            } else if (sent.contains(one.value())) {
+                assertThat(one.value()).as("order in %s", pipeline).isEqualTo(latest.get(one.key()));
+            }
+        }
+    }
+
+    static Operation operation(String client, String[] command, Answer answer) {
+        Outcome outcome = answer.outcome();
+        boolean isRead = command[0].equals("GET");
+        if (!isRead && outcome == Outcome.OK) {
+            assertThat(answer.text()).isEqualTo("+OK");
+        }
+        String found = isRead && outcome == Outcome.OK ? answer.value() : null;
+        return new Operation(
+                command[1],
+                isRead ? Kind.READ : Kind.WRITE,
+                isRead ? found : command[2],
+                answer.invoke(),
+                outcome == Outcome.UNKNOWN ? Operation.NEVER : answer.returned(),
+                outcome,
+                client);
+    }
+
+    /** Once it has ended. */
+    List<Operation> operations() {
+        return operations;
+    }
+}

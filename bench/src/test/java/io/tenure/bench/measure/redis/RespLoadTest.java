@@ -1,0 +1,72 @@
+package io.tenure.bench.measure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.bench.measure.redis.Traffic.Verb;
+import io.tenure.bench.measure.redis.Traffic.Wait;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A generator that counted wrong answers would make any server look fast. */
+final class RespLoadTest {
+    private static final Traffic SETS = new Traffic(Verb.SET, 2, Wait.AFTER_PIPELINE);
+
+    @Test
+    void rightAnswersPass() throws IOException {
+        assertThat(answer(SETS, "+OK\r\n+OK\r\n:1\r\n")).isTrue();
+        assertThat(answer(new Traffic(Verb.SET, 2, Wait.AFTER_EACH), "+OK\r\n:2\r\n+OK\r\n:1\r\n"))
+                .isTrue();
+        assertThat(answer(new Traffic(Verb.GET, 2, Wait.NEVER), value(0) + value(1)))
+                .isTrue();
+    }
+
+    @Test
+    void anErrorIsNotDone() throws IOException {
+        assertThat(answer(SETS, "+OK\r\n-CLUSTERDOWN no leader\r\n:1\r\n")).isFalse();
+    }
+
+    @Test
+    void aWrongAnswerEndsTheLoad() {
+        Traffic gets = new Traffic(Verb.GET, 2, Wait.NEVER);
+        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:0\r\n")).hasMessage("a wrong answer under SET: :0");
+        assertThatThrownBy(() -> answer(SETS, "+OK\r\n+OK\r\n:1\r\n+OK\r\n")).hasMessageContaining("wrong answer");
+        assertThatThrownBy(() -> answer(gets, value(0) + "$-1\r\n")).hasMessageContaining("wrong answer");
+        assertThatThrownBy(() -> answer(gets, value(0) + value(0))).hasMessageContaining("wrong answer");
+        assertThatThrownBy(() -> answer(gets, value(0) + value(1).replaceFirst("[a-z]\r", "?\r")))
+                .hasMessageContaining("wrong answer");
+    }
+
+    @Test
+    void aPartOfAnAnswerIsNone() {
+        byte[] bytes = value(1).getBytes(StandardCharsets.US_ASCII);
+        for (int limit = 0; limit < bytes.length; limit++) {
+            assertThat(Wire.endOfAnswer(bytes, 0, limit)).isEqualTo(-1);
+        }
+        assertThat(Wire.endOfAnswer(bytes, 0, bytes.length)).isEqualTo(bytes.length);
+    }
+
+    /** As a SET sends it, and so as a GET is answered. */
+    private static String value(int key) {
+        ByteBuffer set = ByteBuffer.allocate(Wire.BYTES_MAX);
+        new Wire(2).putSet(set, key, new SplittableRandom());
+        String text = StandardCharsets.US_ASCII.decode(set.flip()).toString();
+        return text.substring(text.lastIndexOf('$'));
+    }
+
+    /** What the load makes of these answers to one pipeline for two keys. */
+    private static boolean answer(Traffic traffic, String answers) throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                RespLoad load = new RespLoad(server.getLocalPort(), 1, 2, traffic);
+                Socket socket = server.accept()) {
+            socket.getOutputStream().write(answers.getBytes(StandardCharsets.US_ASCII));
+            return load.coverAllKeys();
+        }
+    }
+}

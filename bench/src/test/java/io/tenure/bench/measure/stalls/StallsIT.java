@@ -1,0 +1,35 @@
+package io.tenure.bench.measure.stalls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.process.ClusterPlan;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A slice of {@code bench.jar stalls}: the two loads that have the most work to split. */
+final class StallsIT {
+    /** Four times the rule: this runs for seconds, without the optimizing compiler, and next to other tests. */
+    private static final double STALL_MILLIS_MAX = 100;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void largeBinaryValuesAndCostlyPatternsDoNotHoldTheNetworkThread() throws Exception {
+        List<String> options =
+                List.of("-XX:+UseSerialGC", "-Xms384m", "-Xmx384m", "-XX:+AlwaysPreTouch", "-XX:TieredStopAtLevel=1");
+        try (Stalls stalls = new Stalls(
+                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), options))) {
+            stalls.start();
+            for (String name : List.of("set-binary", "redis-keys-pattern")) {
+                Stalls.Row row = stalls.measure(name, Duration.ofSeconds(2), Duration.ofSeconds(3));
+                assertThat(Math.max(row.leaderMillis(), row.followerMillis()))
+                        .as(row.toString())
+                        .isLessThan(STALL_MILLIS_MAX);
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.tenure.api.forward;
+
+import java.util.ArrayDeque;
+
+/**
+ * Bounds the requests that a {@link Forwarder} holds. A request stays until it ends, even if its client has gone, so the client's
+ * memory account does not cover it. Large requests also wait for each other, because after a change of leader all that is in flight is
+ * sent again in one turn. Confined to the network thread.
+ */
+final class Admission {
+    static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
+
+    /** A smaller request never waits. */
+    private static final int SMALL_BYTES_MAX = 4 << 10;
+
+    private record Waiting(long bytes, Runnable start) {}
+
+    private final long bytesMax;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private long inFlightBytes;
+    private long waitingBytes;
+
+    /** Creates one that holds about {@code waitingBytesMax} in addition to what is in flight. */
+    Admission(long waitingBytesMax) {
+        bytesMax = IN_FLIGHT_BYTES_MAX + waitingBytesMax;
+    }
+
+    /** Starts a request now or later, and {@link #onEnded} has to follow. Returns false, and does nothing, if there is no memory for it. */
+    boolean offer(long bytes, Runnable start) {
+        if (inFlightBytes + waitingBytes >= bytesMax) {
+            return false;
+        }
+        if (bytes <= SMALL_BYTES_MAX || (waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX)) {
+            inFlightBytes += bytes;
+            start.run();
+        } else {
+            waiting.add(new Waiting(bytes, start));
+            waitingBytes += bytes;
+        }
+        return true;
+    }
+
+    /** A request of this size has ended, which may start others. */
+    void onEnded(long bytes) {
+        inFlightBytes -= bytes;
+        while (!waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
+            Waiting next = waiting.remove();
+            waitingBytes -= next.bytes();
+            inFlightBytes += next.bytes();
+            next.start().run();
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.tenure.api.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.transport.Network;
+import io.tenure.transport.RateLimitedLog;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the requests of one connection, one at a time. The next request is not read before the last response has been sent, so a
+ * pipeline of any depth waits in the socket. Everything but the head of a request and health checks runs in the turns of the HTTP
+ * thread. Confined to that thread.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
+
+    /** After the last response, the connection is closed when the client has been silent for this long. */
+    private static final int LINGER_SECONDS = 2;
+
+    /** What the connections of a port share. */
+    record Port(
+            Network network,
+            Routes routes,
+            Quotas quotas,
+            ConnectionLimit limit,
+            RateLimitedLog sparseLog,
+            int bodyBytesMax) {}
+
+    private enum State {
+        READING_HEAD,
+        READING_BODY,
+        /** It waits for a turn, for memory, for the node, or for the client to read. */
+        WAITING,
+        /** No further request is served, and input is discarded. */
+        ENDING
+    }
+
+    private final Port port;
+    private final SocketChannel channel;
+    private final ConnectionMemory memory;
+    private final Client client;
+    private State state = State.READING_HEAD;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+
+    /** Null between requests. */
+    private RequestReader reader;
+
+    private boolean isLargeUpload;
+    private boolean hasInputEnded;
+
+    HttpConnection(Port port, SocketChannel channel) {
+        this.port = port;
+        this.channel = channel;
+        Network network = port.network();
+        memory = new ConnectionMemory(network, network.memory().open(channel, "HTTP"));
+        client = new Client(
+                channel, memory, new NodeCalls(network, port.quotas(), memory), new ResponseWriter(channel, memory));
+        channel.closeFuture().addListener(closed -> {
+            discardInput();
+            memory.close();
+        });
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf bytes) {
+        if (state == State.ENDING || memory.isClosed()) {
+            return;
+        }
+        memory.onProgress(bytes.readableBytes());
+        input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(bytes.readableBytes());
+        input.writeBytes(bytes);
+        onInput();
+    }
+
+    private void onInput() {
+        if (state == State.READING_BODY) {
+            state = State.WAITING;
+            port.network().turns().run(() -> run(this::readBody));
+        }
+        run(state == State.READING_HEAD ? this::readHead : () -> {});
+    }
+
+    /** Runs a step, then counts the memory and pauses or resumes reading. */
+    private void run(Runnable step) {
+        if (state == State.ENDING || memory.isClosed()) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (HttpException e) {
+            refuse(e.response());
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+        if (!input.isReadable()) {
+            input = Unpooled.EMPTY_BUFFER;
+        }
+        channel.config().setAutoRead(!hasInputEnded && (state != State.WAITING || !input.isReadable()));
+        memory.holdRequest(input.capacity() + (reader == null ? 0 : reader.heldBytes()));
+    }
+
+    private void readHead() {
+        state = State.READING_HEAD;
+        if (reader == null && input.isReadable()) {
+            reader = new RequestReader(port.bodyBytesMax());
+            isLargeUpload = false;
+        }
+        if (reader == null || !reader.readHead(input)) {
+            awaitInput();
+        } else if (!port.limit().admit(channel) && !Routes.isMonitoring(reader.request())) {
+            refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
+        } else if (!awaitsUploadQuota(this::beginBody)) {
+            beginBody();
+        }
+    }
+
+    private void beginBody() {
+        if (reader.expectsContinue()) {
+            channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE))
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+        readBody();
+    }
+
+    private void readBody() {
+        state = State.READING_BODY;
+        if (reader.readBody(input)) {
+            onRequest();
+        } else if (!awaitsUploadQuota(this::readBody)) {
+            awaitInput();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is answered.
+    private boolean awaitsUploadQuota(Runnable next) {
+        long bytes = reader.expectedBodyBytes();
+        if (isLargeUpload || bytes <= Quotas.SMALL_BYTES_MAX) {
+            return false;
+        }
+        isLargeUpload = true;
+        state = State.WAITING;
+        memory.reserve(port.quotas().uploads(), bytes).whenComplete((reservation, thrown) -> {
+            if (thrown == null) {
+                memory.beginTransfer(reservation);
+            }
+            run(thrown == null ? next : () -> refuse(HttpException.responseTo(thrown)));
+        });
+        return true;
+    }
+
+    private void awaitInput() {
+        if (!hasInputEnded) {
+            return;
+        }
+        if (input.isReadable() || (reader != null && reader.hasBegun())) {
+            throw HttpException.badRequest("not done: the connection ended in the middle of a request");
+        }
+        close();
+    }
+
+    private void onRequest() {
+        state = State.WAITING;
+        port.limit().onBusy(channel);
+        if (isLargeUpload) {
+            memory.onUploaded(port.quotas().uploads(), reader.expectedBodyBytes());
+        }
+        if (Routes.isHealthCheck(reader.request())) {
+            answer();
+        } else {
+            port.network().turns().run(() -> run(this::answer));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Whatever is thrown is answered, or closes the connection.
+    private void answer() {
+        Request request = reader.request();
+        boolean isHead = request.method().equals(HttpMethod.HEAD);
+        boolean isHttp10 = request.isHttp10();
+        boolean keepsAlive = request.keepsAlive() && port.limit().admit(channel);
+        CompletableFuture.completedFuture(request)
+                .thenCompose(whole -> port.routes().answer(whole, client))
+                .whenComplete((response, thrown) -> run(() -> {
+                    if (thrown == null && response == null) {
+                        discardInput(); // The connection now belongs to an event stream.
+                    } else {
+                        send(
+                                thrown == null ? response : HttpException.responseTo(thrown),
+                                isHead,
+                                isHttp10,
+                                keepsAlive);
+                    }
+                }));
+    }
+
+    /** Answers a request that was not read to its end. What follows it is never taken for a request. */
+    private void refuse(Response response) {
+        send(response, reader != null && reader.isHeadMethod(), false, false);
+    }
+
+    private void send(Response response, boolean isHead, boolean isHttp10, boolean keepsAlive) {
+        HttpResponse head = response.head();
+        reader = null;
+        if (!keepsAlive) {
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            discardInput();
+        } else if (isHttp10) {
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+        }
+        memory.holdRequest(input.capacity());
+        port.limit().onIdle(channel);
+        client.writer().send(head, isHead ? ByteString.EMPTY : response.body(), keepsAlive ? this::next : this::linger);
+    }
+
+    private void next() {
+        if (input.isReadable()) {
+            port.network().turns().runLater(() -> run(this::readHead));
+        } else {
+            run(this::readHead);
+        }
+    }
+
+    /** Closing a socket with unread input resets it, and the client could lose the response. So the client closes first. */
+    private void linger() {
+        if (hasInputEnded) {
+            close();
+            return;
+        }
+        channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        channel.pipeline().addFirst(new IdleStateHandler(LINGER_SECONDS, 0, 0));
+    }
+
+    private void discardInput() {
+        state = State.ENDING;
+        input = Unpooled.EMPTY_BUFFER;
+        reader = null;
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            // A client may close its side after the last request and still expect all responses.
+            hasInputEnded = true;
+            onInput();
+        }
+        if (event instanceof IdleStateEvent || (hasInputEnded && channel.isOutputShutdown())) {
+            close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
+        if (cause instanceof IOException) {
+            LOGGER.debug("HTTP connection from {} failed: {}", channel.remoteAddress(), cause.toString());
+        } else {
+            port.sparseLog().warn("closed an HTTP connection from {}", channel.remoteAddress(), cause);
+        }
+        close();
+    }
+
+    private void close() {
+        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+}

@@ -1,0 +1,69 @@
+package io.tenure.api.http;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.Outcome;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A request is answered with an error. */
+final class HttpException extends RuntimeException {
+    private static final Logger LOGGER = LoggerFactory.getLogger(HttpException.class);
+    private static final long serialVersionUID = 1;
+
+    private final transient Response response;
+
+    HttpException(Response response) {
+        this(response, response.status().toString());
+    }
+
+    private HttpException(Response response, String why) {
+        super(why, null, false, false);
+        this.response = response;
+    }
+
+    static HttpException of(HttpResponseStatus status, String why) {
+        return new HttpException(Response.error(status, why), why);
+    }
+
+    static HttpException badRequest(String why) {
+        return of(HttpResponseStatus.BAD_REQUEST, why);
+    }
+
+    /** The refusal that made a future fail, or null if it failed for another reason. */
+    static HttpException causeOf(Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        return cause instanceof HttpException refusal ? refusal : null;
+    }
+
+    /** The response for a failed future. Anything but a refusal is a bug, and is logged. */
+    static Response responseTo(Throwable thrown) {
+        HttpException refusal = causeOf(thrown);
+        if (refusal != null) {
+            return refusal.response();
+        }
+        LOGGER.error("internal error in an HTTP request", thrown);
+        return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
+    }
+
+    /** The result if it is a success. Every status but 504 means that the request is certainly not done. */
+    static <R extends Result> R expect(Class<R> kind, Result result) {
+        if (!(result instanceof Result.Failed failed)) {
+            return kind.cast(result);
+        }
+        HttpResponseStatus status = switch (failed.failure()) {
+            case INVALID -> HttpResponseStatus.BAD_REQUEST;
+            case UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
+            case NOT_DONE ->
+                failed.refusal() == Outcome.DISK_FULL
+                        ? HttpResponseStatus.INSUFFICIENT_STORAGE
+                        : HttpResponseStatus.SERVICE_UNAVAILABLE;
+        };
+        throw of(status, failed.reason());
+    }
+
+    Response response() {
+        return response;
+    }
+}

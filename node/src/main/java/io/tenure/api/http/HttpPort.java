@@ -1,0 +1,104 @@
+package io.tenure.api.http;
+
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
+import io.tenure.stage.Clock;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.ClientTurns;
+import io.tenure.transport.Listener;
+import io.tenure.transport.Network;
+import io.tenure.transport.RateLimitedLog;
+import io.tenure.transport.client.ClientServerLimits;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listener for HTTP. Opened and closed by one thread, not that of its event loop. */
+public final class HttpPort {
+    private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
+
+    /** Connections that may be open beyond the limit, for a health check or to be told that the port is full. */
+    public static final int SPARE_CONNECTIONS = 64;
+
+    /** Small, because a connection that has to wait keeps what it has read. */
+    private static final int READ_BYTES_MAX = 8 << 10;
+
+    /** Without an answer that has left; longer than Prometheus waits between two scrapes by default. */
+    private static final int IDLE_SECONDS_MAX = 90;
+
+    private final Network network;
+    private final Observed observed;
+    private final ClientServerLimits limits;
+    private final RateLimitedLog sparseLog;
+    private Listener listener;
+
+    /**
+     * Makes one that does not listen yet.
+     *
+     * @param network its own, from {@link #openNetwork}
+     * @param limits beyond their connections, only monitoring requests are served
+     */
+    public HttpPort(Network network, Observed observed, ClientServerLimits limits) {
+        this.network = network;
+        this.observed = observed;
+        this.limits = limits;
+        sparseLog = new RateLimitedLog(LOGGER, network.clock());
+    }
+
+    /**
+     * Starts the event loop for a port. It uses NIO, because Netty's epoll transport reads all input of a half-closed connection
+     * regardless of back-pressure, and then cannot wait for that connection to become writable.
+     */
+    public static Network openNetwork(ThreadFactory threads, Clock clock, Executor resolver, ClientMemory memory) {
+        EventLoop loop = Transport.NIO.newGroup(1, threads).next();
+        return new Network(loop, Transport.NIO, clock, resolver, new ClientTurns(loop, clock), memory);
+    }
+
+    /**
+     * Listens.
+     *
+     * @throws BindException whose message names host and port
+     */
+    public void open(HostPort bind) throws BindException {
+        InetAddress host = bind.resolve().getAddress();
+        HttpConnection.Port port = new HttpConnection.Port(
+                network,
+                new Routes(observed, network, host != null && host.isLoopbackAddress()),
+                new Quotas(network),
+                new ConnectionLimit(network, limits.connectionsMax()),
+                sparseLog,
+                limits.valueBytesMax());
+        int openMax = limits.connectionsMax() + SPARE_CONNECTIONS;
+        listener = Listener.open(network, bind, "HTTP", openMax, new ChannelInitializer<SocketChannel>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                channel.config()
+                        .setAllowHalfClosure(true)
+                        .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+                port.limit().add(channel);
+                channel.pipeline()
+                        .addLast(
+                                new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
+                                new HttpResponseEncoder(),
+                                new HttpConnection(port, channel));
+            }
+        });
+    }
+
+    /** Stops listening and closes all connections, once. */
+    public void close() {
+        if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+}

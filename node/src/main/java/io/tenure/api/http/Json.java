@@ -1,0 +1,57 @@
+package io.tenure.api.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.KeyVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Writes JSON. What users have stored is a string in it, or Base64 under another name if it is no UTF-8. */
+final class Json {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    /** The fields of an object. */
+    @FunctionalInterface
+    interface Fields {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    private Json() {}
+
+    /** One line, with its end. */
+    static ByteString object(Fields fields) {
+        ByteString.Output bytes = ByteString.newOutput();
+        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+            json.writeStartObject();
+            fields.write(json);
+            json.writeEndObject();
+            json.writeRaw('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory takes all that is written", e);
+        }
+        return bytes.toByteString();
+    }
+
+    static void writeBytes(JsonGenerator json, String name, ByteString bytes) throws IOException {
+        if (bytes.isValidUtf8()) {
+            json.writeStringField(name, bytes.toStringUtf8());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes.toByteArray());
+        }
+    }
+
+    /** Key, value if it is wanted and there, and revision. */
+    static void writeKey(JsonGenerator json, ByteString key, KeyVersion version, boolean withValue) throws IOException {
+        writeBytes(json, "key", key);
+        if (withValue && version.hasValue()) {
+            writeBytes(json, "value", version.getValue());
+        }
+        json.writeNumberField("revision", revision(version));
+    }
+
+    /** As the SDK tells it: -1 in a cluster that has no revisions yet, as 0 means absent. */
+    static long revision(KeyVersion version) {
+        return version.hasValue() && version.getRevision() == 0 ? -1 : version.getRevision();
+    }
+}

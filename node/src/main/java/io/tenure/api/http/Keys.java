@@ -1,0 +1,218 @@
+package io.tenure.api.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.tenure.client.logic.PositionToken;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** {@code /keys}: one key read, written or deleted, or a page of many. All is linearizable, on any node. */
+final class Keys {
+    /** Long enough for a change of leader between regions. */
+    static final int TIMEOUT_MILLIS = 5_000;
+
+    private static final long LIMIT_DEFAULT = 250;
+
+    /** A hundred years. */
+    private static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
+
+    private Keys() {}
+
+    static CompletableFuture<Response> get(Serving node, Request request, ByteString key, NodeCalls calls) {
+        request.allow("raw");
+        boolean isRaw = request.flag("raw");
+        Preconditions preconditions = new Preconditions(request);
+        return calls.read(node, forwarder -> forwarder.read(List.of(key), TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.FoundMany.class, result))
+                .thenApply(found -> found(preconditions, key, found.versions().get(0), isRaw));
+    }
+
+    private static Response found(Preconditions preconditions, ByteString key, KeyVersion version, boolean isRaw) {
+        if (!version.hasValue()) {
+            return absent(key);
+        }
+        long revision = Json.revision(version);
+        if (preconditions.wantsOther(revision)) {
+            return notHeld(key, version);
+        }
+        if (preconditions.isKnown(revision)) {
+            return tagged(Response.notModified(), revision);
+        }
+        return tagged(
+                isRaw
+                        ? new Response(HttpResponseStatus.OK, "application/octet-stream", version.getValue(), Map.of())
+                        : Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, true)),
+                revision);
+    }
+
+    static CompletableFuture<Response> put(Serving node, Request request, ByteString key, NodeCalls calls) {
+        request.allow("ttlMillis");
+        checkBodyIsValue(request);
+        ByteString value = request.body();
+        KeyStep.Builder step =
+                KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value);
+        request.number("ttlMillis", 1, TTL_MILLIS_MAX).ifPresent(step::setMillisFromNow);
+        List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
+        if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
+            PlainWrites writes = node.plainWrites();
+            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(key, value))
+                    .thenApply(result -> HttpException.expect(Result.Written.class, result))
+                    .thenApply(done -> written(key, writes.revisionOf(done.index())));
+        }
+        return transact(node, alternatives, step.build(), calls, evaluated -> written(key, evaluated.index()));
+    }
+
+    private static void checkBodyIsValue(Request request) {
+        if (request.header("Content-Range").isPresent()) {
+            throw HttpException.badRequest("Content-Range is not supported; send the whole value");
+        }
+        List<String> codings =
+                RequestReader.tokens(request.header("Content-Encoding").orElse(""));
+        if (!codings.stream().allMatch("identity"::equals)) {
+            throw new HttpException(Response.error(
+                            HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                            "Content-Encoding is not supported; leave it out to store the bytes as they are")
+                    .with("accept-encoding", "identity"));
+        }
+    }
+
+    static CompletableFuture<Response> delete(Serving node, Request request, ByteString key, NodeCalls calls) {
+        request.allow();
+        KeyStep step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key).build();
+        return transact(node, new Preconditions(request).alternatives(key), step, calls, evaluated -> {
+            if (!evaluated.reply().getChanged()) {
+                return absent(key);
+            }
+            return Response.json(HttpResponseStatus.OK, json -> {
+                Json.writeBytes(json, "key", key);
+                json.writeBooleanField("deleted", true);
+            });
+        });
+    }
+
+    private static CompletableFuture<Response> transact(
+            Serving node,
+            List<List<KeyCondition>> alternatives,
+            KeyStep step,
+            NodeCalls calls,
+            Function<Result.Judged, Response> ifHeld) {
+        TransactionRequest transaction = TransactionRequest.newBuilder()
+                .addAllConditions(alternatives.get(0))
+                .addSteps(step)
+                .build();
+        return calls.write(
+                        node,
+                        transaction.getSerializedSize(),
+                        forwarder -> forwarder.transact(transaction, TIMEOUT_MILLIS))
+                .thenCompose(result -> {
+                    Result.Judged evaluated = HttpException.expect(Result.Judged.class, result);
+                    TransactionReply reply = evaluated.reply();
+                    if (!reply.getHeld() && alternatives.size() > 1) {
+                        return transact(node, alternatives.subList(1, alternatives.size()), step, calls, ifHeld);
+                    }
+                    return CompletableFuture.completedFuture(
+                            reply.getHeld()
+                                    ? ifHeld.apply(evaluated)
+                                    : notHeld(step.getKey(), reply.getForgotten() ? null : reply.getFailedKey()));
+                });
+    }
+
+    private static Response written(ByteString key, long revision) {
+        KeyVersion version = KeyVersion.newBuilder().setRevision(revision).build();
+        return tagged(Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, false)), revision);
+    }
+
+    private static Response absent(ByteString key) {
+        return Response.json(HttpResponseStatus.NOT_FOUND, json -> {
+            json.writeStringField("error", "no such key");
+            Json.writeBytes(json, "key", key);
+        });
+    }
+
+    /** With the key as it is, unless that is null: only the first answer to a request tells it. */
+    private static Response notHeld(ByteString key, KeyVersion present) {
+        return Response.json(HttpResponseStatus.PRECONDITION_FAILED, json -> {
+            json.writeStringField("error", "the precondition failed");
+            if (present != null) {
+                Json.writeKey(json, key, present, true);
+            }
+        });
+    }
+
+    private static Response tagged(Response response, long revision) {
+        return revision > 0 ? response.with("etag", "\"" + revision + "\"") : response;
+    }
+
+    static CompletableFuture<Response> scan(Serving node, Request request, NodeCalls calls) {
+        request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly");
+        ScanRequest scan = ScanRequest.newBuilder()
+                .setSpan(request.span())
+                .setLimit(request.number("limit", 0, Limits.KEYS_A_REQUEST_MAX)
+                        .orElse(LIMIT_DEFAULT)
+                        .intValue())
+                .setReverse(request.flag("reverse"))
+                .setKeysOnly(request.flag("keysOnly"))
+                .setMode(ReadMode.FOLLOWER)
+                .build();
+        ClientRequest read = ClientRequest.newBuilder().setScan(scan).build();
+        return calls.read(node, forwarder -> forwarder.readSpan(read, TIMEOUT_MILLIS))
+                .thenApply(result -> HttpException.expect(Result.Spanned.class, result))
+                .thenApply(spanned -> page(request, scan, spanned.reply()));
+    }
+
+    private static Response page(Request request, ScanRequest asked, ClientReply reply) {
+        List<KeyState> keys = reply.getScan().getKeysList();
+        return Response.json(HttpResponseStatus.OK, json -> {
+            json.writeArrayFieldStart("keys");
+            for (KeyState each : keys) {
+                json.writeStartObject();
+                Json.writeKey(json, each.getKey(), each.getVersion(), !asked.getKeysOnly());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeNumberField("count", reply.getScan().getCount());
+            json.writeStringField("position", PositionToken.of(reply.getIndex()));
+            if (!keys.isEmpty() && reply.getScan().getCount() > keys.size()) {
+                json.writeStringField(
+                        "next",
+                        next(
+                                request,
+                                asked.getReverse(),
+                                keys.get(keys.size() - 1).getKey()));
+            }
+        });
+    }
+
+    /** The address of the next page. */
+    private static String next(Request request, boolean isReverse, ByteString last) {
+        Map<String, String> parameters = new TreeMap<>();
+        request.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
+        parameters.put(
+                isReverse ? "end" : "start",
+                (isReverse ? last : Spans.behind(last)).toString(StandardCharsets.ISO_8859_1));
+        return parameters.entrySet().stream()
+                .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining("&", "/keys?", ""));
+    }
+}

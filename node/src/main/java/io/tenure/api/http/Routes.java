@@ -1,0 +1,206 @@
+package io.tenure.api.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.transport.Network;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Which path is answered by what. */
+final class Routes {
+    private static final String KEY = "/keys/";
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String PATHS = "/metrics /livez /readyz /leader /status /keys /keys/KEY /watch";
+    private static final Set<String> ALL_PATHS = Set.of(("/ " + PATHS).split(" ", -1));
+    private static final Set<String> HEALTH_PATHS = Set.of("/livez", "/readyz", "/leader");
+    private static final List<String> READ_METHODS = List.of("GET", "HEAD", "OPTIONS");
+    private static final List<String> KEY_METHODS = List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
+    private static final Set<String> OTHER_KNOWN_METHODS = Set.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
+
+    private final Observed observed;
+    private final Network network;
+    private final boolean isOnLoopback;
+    private final Health health;
+
+    Routes(Observed observed, Network network, boolean isOnLoopback) {
+        this.observed = observed;
+        this.network = network;
+        this.isOnLoopback = isOnLoopback;
+        health = new Health(observed, network.loop());
+    }
+
+    /** Health checks never wait behind other requests. */
+    static boolean isHealthCheck(Request request) {
+        return HEALTH_PATHS.contains(request.path());
+    }
+
+    /** These requests are served even when the port is full. */
+    static boolean isMonitoring(Request request) {
+        return isHealthCheck(request)
+                || request.path().equals("/status")
+                || request.path().equals("/metrics");
+    }
+
+    /** The response to any other request on a connection beyond the limit. */
+    static Response portIsFull(Request request, int connectionsMax) {
+        String why = "not done: the HTTP port has reached its limit of " + connectionsMax
+                + " connections (limits.connectionsMax)";
+        return request.path().equals("/watch") && request.method().equals(HttpMethod.GET)
+                ? EventStream.retryLater(why)
+                : Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, why);
+    }
+
+    /** Completes on the HTTP thread, with null if the response is a stream. May throw or fail with an {@link HttpException}. */
+    CompletableFuture<Response> answer(Request request, Client client) {
+        String path = request.path();
+        boolean isOptions = request.method().equals(HttpMethod.OPTIONS);
+        if (path.startsWith(KEY) || (isOptions && path.equals("*"))) {
+            allow(request, KEY_METHODS);
+            return isOptions
+                    ? options(KEY_METHODS)
+                    : key(request, Request.bytes(path.substring(KEY.length())), client.calls());
+        }
+        if (!ALL_PATHS.contains(path)) {
+            throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; the paths are: " + PATHS);
+        }
+        allow(request, READ_METHODS);
+        if (isOptions) {
+            // HAProxy checks by OPTIONS unless it is configured otherwise, so the status is that of a GET.
+            return path.equals("/watch")
+                    ? options(READ_METHODS)
+                    : read(request, client).thenApply(response -> withAllow(response, READ_METHODS));
+        }
+        Response instead = new Preconditions(request).insteadOfUntagged();
+        if (instead != null && path.equals("/watch")) {
+            return CompletableFuture.completedFuture(instead);
+        }
+        return read(request, client)
+                .thenApply(response ->
+                        instead != null && response.status().equals(HttpResponseStatus.OK) ? instead : response);
+    }
+
+    private CompletableFuture<Response> read(Request request, Client client) {
+        return switch (request.path()) {
+            case "/metrics" -> CompletableFuture.completedFuture(metrics());
+            case "/livez" -> health.live(request);
+            case "/readyz" -> health.ready(request);
+            case "/leader" -> health.leader(request);
+            case "/status" -> status();
+            case "/keys" -> Keys.scan(servingKeys(request), request, client.calls());
+            case "/watch" -> {
+                checkHost(request);
+                yield EventStream.open(observed, health, request, client);
+            }
+            default ->
+                CompletableFuture.completedFuture(Response.text(HttpResponseStatus.OK, "Tenure: " + PATHS + "\n"));
+        };
+    }
+
+    private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {
+        Serving node = servingKeys(request);
+        String tooLong = Limits.tooLong("key", key.size(), Limits.KEY_BYTES_MAX);
+        if (tooLong != null) {
+            throw HttpException.badRequest(tooLong);
+        }
+        if (request.method().equals(HttpMethod.PUT)) {
+            return Keys.put(node, request, key, calls);
+        }
+        return request.method().equals(HttpMethod.DELETE)
+                ? Keys.delete(node, request, key, calls)
+                : Keys.get(node, request, key, calls);
+    }
+
+    private static CompletableFuture<Response> options(List<String> methods) {
+        return CompletableFuture.completedFuture(withAllow(Response.text(HttpResponseStatus.OK, ""), methods));
+    }
+
+    private static Response withAllow(Response response, List<String> methods) {
+        return response.with("allow", String.join(", ", methods));
+    }
+
+    private static void allow(Request request, List<String> methods) {
+        String method = request.method().name();
+        if (!methods.contains(method)) {
+            HttpResponseStatus status = OTHER_KNOWN_METHODS.contains(method)
+                    ? HttpResponseStatus.METHOD_NOT_ALLOWED
+                    : HttpResponseStatus.NOT_IMPLEMENTED;
+            throw new HttpException(withAllow(
+                    Response.error(status, "method not allowed; use one of: " + String.join(", ", methods)), methods));
+        }
+    }
+
+    private Serving serving() {
+        return observed.serving()
+                .orElseThrow(() ->
+                        HttpException.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not done: " + health.notServing()));
+    }
+
+    private Serving servingKeys(Request request) {
+        checkHost(request);
+        return serving();
+    }
+
+    /** A web page whose own name is made to resolve to 127.0.0.1 could otherwise read and write through its reader's browser. */
+    private void checkHost(Request request) {
+        String host = request.host();
+        boolean isLocal = host.equalsIgnoreCase("localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host);
+        if (isOnLoopback && !isLocal) {
+            throw HttpException.of(
+                    HttpResponseStatus.FORBIDDEN,
+                    "on loopback, keys are served only if the header Host is localhost or an IP address");
+        }
+    }
+
+    private Response metrics() {
+        return new Response(HttpResponseStatus.OK, METRICS_TYPE, ByteString.copyFromUtf8(observed.metrics()), Map.of());
+    }
+
+    private CompletableFuture<Response> status() {
+        CompletableFuture<NodeStatus> status = serving().status();
+        ScheduledFuture<?> limit = NodeCalls.failIfHanging(network, status);
+        return status.whenCompleteAsync((found, thrown) -> limit.cancel(false), network.loop())
+                .thenApplyAsync(Routes::status, network.turns()::run);
+    }
+
+    private static Response status(NodeStatus status) {
+        Map<String, Long> numbers = NamedNumbers.of(status);
+        return Response.json(HttpResponseStatus.OK, json -> {
+            json.writeStringField("cluster", status.getClusterId());
+            json.writeNumberField("node", status.getNodeId());
+            json.writeStringField("role", status.getRole());
+            json.writeNumberField("term", status.getTerm());
+            json.writeNumberField("leader", status.getLeaderId());
+            json.writeNumberField("leaseLeftMillis", status.getLeaseLeftMillis());
+            json.writeNumberField("lastIndex", status.getLastIndex());
+            json.writeNumberField("commitIndex", status.getCommitIndex());
+            json.writeNumberField("appliedIndex", status.getAppliedIndex());
+            json.writeStringField("trouble", status.getTrouble());
+            json.writeStringField("version", TenureVersion.reportedIn(numbers).orElse(null));
+            json.writeObjectFieldStart("numbers");
+            for (Map.Entry<String, Long> number : numbers.entrySet()) {
+                json.writeNumberField(number.getKey(), number.getValue());
+            }
+            json.writeEndObject();
+            json.writeArrayFieldStart("members");
+            for (Member member : status.getMembersList()) {
+                json.writeStartObject();
+                json.writeNumberField("node", member.getNodeId());
+                json.writeStringField("address", member.getClientAddress());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+}

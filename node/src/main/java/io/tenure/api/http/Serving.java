@@ -1,0 +1,111 @@
+package io.tenure.api.http;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.forward.GatewayLink;
+import io.tenure.client.logic.Result;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.transport.Network;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The way from the HTTP port's thread into a node that serves. Futures complete on the network thread, if that runs. */
+public final class Serving {
+    private final Network network;
+    private final ClientGateway gateway;
+    private final Forwarder forwarder;
+    private final BooleanSupplier isRejoining;
+    private final PlainWrites plainWrites;
+    private final SharedCall<ClientReply> status =
+            new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
+    private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
+            .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true))));
+
+    /** Makes it; {@code isRejoining} and the index of the switch of formats are asked on any thread. */
+    public Serving(
+            Network network,
+            ClientGateway gateway,
+            Forwarder forwarder,
+            BooleanSupplier isRejoining,
+            LongSupplier switchIndex) {
+        this.network = network;
+        this.gateway = gateway;
+        this.forwarder = forwarder;
+        this.isRejoining = isRejoining;
+        plainWrites = new PlainWrites(network, forwarder, switchIndex);
+    }
+
+    boolean isRejoining() {
+        return isRejoining.getAsBoolean();
+    }
+
+    PlainWrites plainWrites() {
+        return plainWrites;
+    }
+
+    /** Starts a request in the time slice that the network thread has for clients. */
+    CompletableFuture<Result> forward(Function<Forwarder, CompletableFuture<Result>> request) {
+        return CompletableFuture.completedFuture(forwarder)
+                .thenComposeAsync(
+                        request,
+                        task -> network.loop().execute(() -> network.turns().run(task)));
+    }
+
+    CompletableFuture<NodeStatus> status() {
+        return status.get().thenApply(ClientReply::getStatus);
+    }
+
+    /** Whether its own data can be read, however old; not while a snapshot takes their place. */
+    CompletableFuture<Boolean> readLocally() {
+        return CompletableFuture.supplyAsync(gateway::isReadable, network.loop());
+    }
+
+    /** Of this node, and no other. */
+    CompletableFuture<ClientReply> readLinearizably() {
+        return linearizableRead.get();
+    }
+
+    private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
+        CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+        network.loop().execute(() -> {
+            GatewayLink link = new GatewayLink(gateway, reply::complete);
+            link.ask(request.build());
+            link.endTurn();
+        });
+        return reply;
+    }
+
+    /**
+     * Health checks must not wait behind other clients, so they bypass the time slice. To keep a thousand of them cheap, those that
+     * arrive together share one call. Confined to the HTTP thread.
+     */
+    private final class SharedCall<T> {
+        private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+        private final Supplier<CompletableFuture<T>> call;
+        private CompletableFuture<T> last;
+        private long beginNanos;
+
+        SharedCall(Supplier<CompletableFuture<T>> call) {
+            this.call = call;
+        }
+
+        CompletableFuture<T> get() {
+            long nowNanos = network.clock().nanoTime();
+            if (last == null || last.isDone() || nowNanos - beginNanos > SHARED_NANOS) {
+                last = call.get();
+                beginNanos = nowNanos;
+            }
+            return last;
+        }
+    }
+}

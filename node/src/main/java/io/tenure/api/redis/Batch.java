@@ -1,0 +1,197 @@
+package io.tenure.api.redis;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.Results;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.command.Size;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Commands of one connection that came together, as one request: so they take effect in their order, and once. Reads alone are
+ * answered where they are; a lone SET of text stays the plain line that it is in every release; all else is one transaction.
+ */
+final class Batch {
+    /** Commands without steps count, too. */
+    private static final int PLANS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;
+
+    private final Session session;
+    private final List<Plan> plans = new ArrayList<>(1);
+    private final List<KeyStep> steps = new ArrayList<>(1);
+    private List<KeyCondition> conditions = List.of();
+    private Size size = Size.NONE;
+    private int plansWithData;
+    private boolean writes;
+    private boolean needsTime;
+
+    Batch(Session session) {
+        this.session = session;
+    }
+
+    /** False if it is for the next batch. The first is always taken. */
+    boolean add(Plan plan) {
+        Size with = size.plus(Size.of(plan));
+        boolean mayShare = conditions.isEmpty() && plan.conditions().isEmpty();
+        boolean fits = with.fits(session.port().valueBytesMax()) && mayShare;
+        if (plans.size() == PLANS_MAX || (plan.needsData() && plansWithData > 0 && !fits)) {
+            return false;
+        }
+        append(plan);
+        size = with;
+        return true;
+    }
+
+    private void append(Plan plan) {
+        plans.add(plan);
+        plansWithData += plan.needsData() ? 1 : 0;
+        conditions = plan.conditions().isEmpty() ? conditions : plan.conditions();
+        needsTime |= plan.needsTime();
+        for (KeyStep step : plan.steps()) {
+            steps.add(step);
+            writes |= step.getKind() != StepKind.GET;
+        }
+    }
+
+    CompletableFuture<Result> send() {
+        Forwarder forwarder = session.port().forwarder();
+        int timeoutMillis = session.port().timeoutMillis();
+        if (isPlainSet()) {
+            return forwarder.set(steps.get(0).getKey(), steps.get(0).getValue(), timeoutMillis);
+        }
+        if (writes || !conditions.isEmpty()) {
+            return forwarder.transact(transaction(), timeoutMillis);
+        }
+        CompletableFuture<Result> read =
+                forwarder.read(steps.stream().map(KeyStep::getKey).toList(), timeoutMillis);
+        return !needsTime
+                ? read
+                : session.continueInTurn(read)
+                        .thenCompose(result -> lacksTime(result)
+                                ? forwarder.transact(transaction(), timeoutMillis)
+                                : CompletableFuture.completedFuture(result));
+    }
+
+    private boolean isPlainSet() {
+        if (steps.size() != 1 || size.conditions() > 0) {
+            return false;
+        }
+        KeyStep step = steps.get(0);
+        return step.getKind() == StepKind.SET
+                && !step.getReturnPrevious()
+                && step.getDeadlineCase() == KeyStep.DeadlineCase.DEADLINE_NOT_SET
+                && step.getKey().isValidUtf8()
+                && step.getValue().isValidUtf8();
+    }
+
+    private boolean lacksTime(Result result) {
+        return result instanceof Result.FoundMany found
+                && found.versions().stream().anyMatch(version -> version.getDeadlineMillis() != 0);
+    }
+
+    /**
+     * After a lost answer the leader can still tell the sum of a lone addition, but not the value before it, which the wording of an error
+     * needs. So that is sent without asking for it, and as one that fails the transaction if there is no sum: the failure tells the value.
+     */
+    private boolean isLoneAddition() {
+        return steps.size() == 1 && conditions.isEmpty() && steps.get(0).getKind() == StepKind.ADD;
+    }
+
+    private TransactionRequest transaction() {
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder().addAllConditions(conditions);
+        return isLoneAddition()
+                ? transaction
+                        .addSteps(steps.get(0).toBuilder().clearReturnPrevious().clearSkipIfNoSum())
+                        .build()
+                : transaction.addAllSteps(steps).build();
+    }
+
+    /** Whether it is certainly not done for a reason that may be one command's, or their sum: then it is sent in {@link #halves}. */
+    boolean mustBeSplit(Result result) {
+        return plansWithData > 1
+                && result instanceof Result.Failed failed
+                && failed.failure() == Result.Failure.INVALID;
+    }
+
+    List<Batch> halves() {
+        List<Batch> halves = List.of(new Batch(session), new Batch(session));
+        for (Plan plan : plans) {
+            Batch half = halves.get(halves.get(0).plansWithData < plansWithData / 2 ? 0 : 1);
+            half.append(plan);
+            half.size = half.size.plus(Size.of(plan));
+        }
+        return halves;
+    }
+
+    /** One answer for each command, in order. */
+    void answer(Result result, Consumer<Reply> out) {
+        if (writes) {
+            session.onWrite(result);
+        }
+        // Reads hear of a failure what the writes hear: some clients send a whole pipeline again if its first error
+        // allows that.
+        Reply instead = insteadOfResults(result);
+        Results all = instead == null ? results(result) : null;
+        int from = 0;
+        for (Plan plan : plans) {
+            int count = plan.steps().size();
+            if (!plan.needsData()) {
+                out.accept(plan.reply(Results.NONE));
+            } else {
+                out.accept(instead == null ? plan.reply(all.part(from, count, count == steps.size())) : instead);
+            }
+            from += count;
+        }
+    }
+
+    private Reply insteadOfResults(Result result) {
+        if (result instanceof Result.Failed failed) {
+            return (writes ? CommandException.of(session, failed) : CommandException.ofRead(session, failed)).reply();
+        }
+        boolean isAborted =
+                result instanceof Result.Judged evaluated && !evaluated.reply().getHeld() && !conditions.isEmpty();
+        return isAborted ? Reply.NULL_ARRAY : null;
+    }
+
+    private Results results(Result result) {
+        if (result instanceof Result.FoundMany found) {
+            return new Results(found.versions().stream().map(Batch::asStep).toList(), false, 0);
+        }
+        if (result instanceof Result.Judged evaluated) {
+            TransactionReply reply = evaluated.reply();
+            if (!reply.getHeld()) {
+                // A lone addition.
+                StepReply.Builder noSum =
+                        StepReply.newBuilder().setSkipped(true).setPrevious(reply.getFailedKey());
+                return new Results(List.of(noSum.build()), false, 0);
+            }
+            return new Results(
+                    reply.getForgotten() ? null : reply.getStepsList(), reply.getChanged(), reply.getTimeMillis());
+        }
+        // A plain SET, whose OK asks for no result.
+        return new Results(null, true, 0);
+    }
+
+    private static StepReply asStep(KeyVersion version) {
+        return StepReply.newBuilder()
+                // Before the switch of formats keys have no revisions.
+                .setRevision(version.hasValue() ? Math.max(1, version.getRevision()) : 0)
+                .setDeadlineMillis(version.getDeadlineMillis())
+                .setNumber(version.getValue().size())
+                .setPrevious(version)
+                .build();
+    }
+}

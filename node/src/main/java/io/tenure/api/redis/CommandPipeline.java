@@ -1,0 +1,306 @@
+package io.tenure.api.redis;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.Results;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.ProtocolException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.resp.RequestReader;
+import io.tenure.protocol.Limits;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.transport.ClientTurns;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/**
+ * Runs the commands of one connection in order, from request bytes to reply bytes. One batch or job is in flight at a time, and what
+ * arrives meanwhile becomes the next batch. A GET with nothing before it is served under the lease, without a plan. All work is done
+ * in short steps, so it can stop whenever the clients' time slice is over.
+ */
+final class CommandPipeline {
+    /** A batch takes no more commands once they use this much memory. */
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+
+    /** A GET of a short value is so fast that reading the clock after each one would show. */
+    private static final int GETS_BETWEEN_CLOCK_READS = 16;
+
+    /** Why {@link #work} has returned. */
+    enum State {
+        /** Every complete command has its reply. */
+        WANTS_BYTES,
+        /** A batch or job is in flight; {@code onResult} is run when it ends. */
+        WAITS,
+        /** The time slice is over, and there is more to do. */
+        YIELDS,
+        /** The client must read its replies first. */
+        BLOCKED,
+        /** The connection is to be closed once the replies are sent. */
+        ENDED
+    }
+
+    private final Session session;
+    private final RedisPort port;
+    private final ClientTurns turns;
+    private final RequestReader reader;
+    private final SocketOutput output;
+    private final Runnable onResult;
+    private final ReplyQueue replies = new ReplyQueue();
+    private final Consumer<Reply> write = this::write;
+    private final Consumer<byte[]> writeFound = this::writeFound;
+
+    /** Complete batches, which are sent before anything else. There is more than one after a batch was split. */
+    private final ArrayDeque<Batch> batches = new ArrayDeque<>(1);
+
+    /** The batch that still takes commands, or null. */
+    private Batch gathering;
+
+    /** The command that was read last, until it is started or added to a batch. */
+    private Task next;
+
+    /** Handles the result that has arrived, or is null. */
+    private Runnable handleResult;
+
+    private boolean isWaiting;
+    private long commandBytes;
+    private long resultBytes;
+    private int shortGets;
+
+    CommandPipeline(Session session, SocketOutput output, Runnable onResult) {
+        this.session = session;
+        this.port = session.port();
+        this.turns = port.node().network().turns();
+        this.output = output;
+        this.onResult = onResult;
+        reader = new RequestReader(Math.max(Limits.KEY_BYTES_MAX, port.valueBytesMax()), port.commandBytesMax());
+    }
+
+    /** The memory of the commands that were read, and of results and replies that are not encoded yet. */
+    long heldBytes() {
+        return reader.heldBytes()
+                + commandBytes
+                + (next instanceof Task.Unfinished ? next.heldBytes() : 0)
+                + resultBytes
+                + replies.heldBytes();
+    }
+
+    /** Frees the memory of a closed connection, which may still be referenced by a turn that waits. */
+    void discard() {
+        reader.discard();
+        replies.clear();
+        batches.clear();
+        gathering = null;
+        next = null;
+        handleResult = null;
+    }
+
+    /** Continues with the bytes that have arrived. */
+    State work(ByteBuf in) {
+        while (!session.isClosed()) {
+            int shortGetsBefore = shortGets;
+            State end = step(in);
+            if (end != null) {
+                return end;
+            }
+            boolean readsClock = shortGets == shortGetsBefore || shortGets % GETS_BETWEEN_CLOCK_READS == 0;
+            if (readsClock && turns.isSliceOver()) {
+                return State.YIELDS;
+            }
+        }
+        return State.ENDED;
+    }
+
+    /** Returns null if there may be another step. */
+    private State step(ByteBuf in) {
+        if (output.isFull()) {
+            return State.BLOCKED;
+        } else if (!replies.isEmpty()) {
+            replies.writeSome(output, session.isResp3);
+        } else if (handleResult != null) {
+            Runnable handle = handleResult;
+            handleResult = null;
+            isWaiting = false;
+            resultBytes = 0;
+            handle.run();
+        } else if (isWaiting) {
+            return State.WAITS;
+        } else if (session.hasQuit || port.isDraining()) {
+            return State.ENDED;
+        } else if (!batches.isEmpty()) {
+            send(batches.poll());
+        } else if (next != null) {
+            advance();
+        } else if (!readNext(in)) {
+            if (gathering == null) {
+                return State.WANTS_BYTES;
+            }
+            sendGathered();
+        }
+        return null;
+    }
+
+    /** Returns false if more bytes must arrive first. */
+    private boolean readNext(ByteBuf in) {
+        if (gathering == null) {
+            commandBytes = 0;
+        }
+        try {
+            Request request = reader.next(in);
+            if (request == null) {
+                return reader.isPaused();
+            }
+            port.onCommandRead();
+            if (gathering != null || !answerAtOnce(request)) {
+                commandBytes += request.heldBytes();
+                setNext(plan(request));
+            }
+        } catch (ProtocolException e) {
+            next = lastWords(e.getMessage());
+        }
+        return true;
+    }
+
+    private void setNext(Task task) {
+        next = task;
+        commandBytes += task instanceof Plan ? task.heldBytes() : 0;
+    }
+
+    private void advance() {
+        Task task = next;
+        if (task instanceof Task.Unfinished unfinished) {
+            setNext(unfinished.planMore());
+        } else if (task instanceof Plan plan && (gathering != null || plan.needsData())) {
+            gather(plan);
+        } else if (gathering != null) {
+            sendGathered();
+        } else if (task instanceof Plan plan) {
+            next = null;
+            write(plan.reply(Results.NONE));
+        } else {
+            next = null;
+            run((Task.Job) task);
+        }
+    }
+
+    private void gather(Plan plan) {
+        gathering = gathering == null ? new Batch(session) : gathering;
+        boolean isAdded = gathering.add(plan);
+        next = isAdded ? null : plan;
+        if (!isAdded || plan.endsBatch() || commandBytes >= BATCH_BYTES_MAX) {
+            sendGathered();
+        }
+    }
+
+    private boolean answerAtOnce(Request request) {
+        byte[] name = request.array(0);
+        boolean isGet = request.count() == 2
+                && name.length == 3
+                && (name[0] | ' ') == 'g'
+                && (name[1] | ' ') == 'e'
+                && (name[2] | ' ') == 't';
+        return isGet
+                && !session.multi().isOpen()
+                && !session.onlyListens()
+                && !session.state.hasSelectFailed
+                && request.array(1).length <= Limits.KEY_BYTES_MAX
+                && port.node()
+                        .gateway()
+                        .readAtOnce(request.array(1), session.writtenIndex(), session.stalenessMillisMax(), writeFound);
+    }
+
+    private Task plan(Request request) {
+        String name = request.word(0);
+        // A web page can have a browser send a request here, whose body would be taken for commands.
+        return name.equals("post") || name.equals("host:")
+                ? lastWords("ERR this is the Redis port, not the HTTP port")
+                : port.commands().plan(session, request);
+    }
+
+    private Task lastWords(String error) {
+        return Task.inTurn(() -> {
+            session.hasQuit = true;
+            return new Reply.Failure(error);
+        });
+    }
+
+    private void sendGathered() {
+        Batch batch = gathering;
+        gathering = null;
+        send(batch);
+    }
+
+    private void send(Batch batch) {
+        await(batch.send(), Results::heldBytes, result -> {
+            if (batch.mustBeSplit(result)) {
+                List<Batch> halves = batch.halves();
+                batches.addFirst(halves.get(1));
+                batches.addFirst(halves.get(0));
+            } else {
+                batch.answer(result, write);
+            }
+        });
+    }
+
+    private void run(Task.Job job) {
+        try {
+            await(job.run().exceptionally(CommandPipeline::asReply), Reply::heldBytes, write);
+        } catch (CommandException e) {
+            write(e.reply());
+        }
+    }
+
+    private static Reply asReply(Throwable thrown) {
+        if (thrown.getCause() instanceof CommandException refused) {
+            return refused.reply();
+        }
+        throw new CompletionException(thrown);
+    }
+
+    /** The result is handled in a turn of this connection, because the forwarder may complete thousands at once. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is thrown again by join.
+    private <T> void await(CompletableFuture<T> future, ToLongFunction<T> heldBytes, Consumer<T> then) {
+        if (future.isDone()) {
+            session.endJob();
+            then.accept(future.join());
+            return;
+        }
+        isWaiting = true;
+        future.whenComplete((result, thrown) -> {
+            if (!session.isClosed()) {
+                session.endJob();
+                resultBytes = thrown == null ? heldBytes.applyAsLong(result) : 0;
+                handleResult = () -> then.accept(future.join());
+                onResult.run();
+            }
+        });
+    }
+
+    private void write(Reply reply) {
+        if (session.takesNextReply()) {
+            replies.add(reply);
+        }
+    }
+
+    private void writeFound(byte[] keyValue) {
+        if (keyValue == null) {
+            write(Reply.NULL);
+            return;
+        }
+        int start = KeyValue.valueStart(keyValue);
+        int length = KeyValue.valueLength(keyValue);
+        if (length > Reply.PIECE_BYTES_MAX) {
+            write(new Reply.Bulk(ByteString.copyFrom(keyValue, start, length)));
+        } else if (session.takesNextReply()) {
+            shortGets++;
+            Reply.writeBulk(output.buffer(), keyValue, start, length);
+        }
+    }
+}

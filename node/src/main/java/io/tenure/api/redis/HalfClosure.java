@@ -1,0 +1,30 @@
+package io.tenure.api.redis;
+
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.Native;
+import java.lang.reflect.Method;
+
+/**
+ * Works around a defect of Netty 4.2.18. When a client has closed its sending side, Netty has no event left to wait for and removes
+ * the socket from epoll, but still believes that it is registered. If the socket's buffer fills later, waiting for space fails, and
+ * the remaining replies are lost.
+ */
+final class HalfClosure {
+    private HalfClosure() {}
+
+    /** Keeps the socket registered by setting a flag that asks for no event. Call it when the channel's input has ended. */
+    static void keepWritable(Channel channel) {
+        if (!(channel instanceof EpollSocketChannel)) {
+            return;
+        }
+        try {
+            Method setFlag = Class.forName("io.netty.channel.epoll.AbstractEpollChannel")
+                    .getDeclaredMethod("setFlag", int.class);
+            setFlag.setAccessible(true);
+            setFlag.invoke(channel, Native.EPOLLET);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot keep a half-closed socket registered with epoll", e);
+        }
+    }
+}

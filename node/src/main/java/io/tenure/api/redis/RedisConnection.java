@@ -1,0 +1,261 @@
+package io.tenure.api.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.api.redis.CommandPipeline.State;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.ClientTurns;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The socket of a {@link CommandPipeline}: when it is read from, written to and closed. Socket events only ask for a turn, and the
+ * work is done in that turn. Many clients send a whole pipeline before they read any reply, so reading continues for a good while
+ * although the replies are not taken.
+ */
+final class RedisConnection extends ChannelInboundHandlerAdapter implements Session.Memory {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RedisConnection.class);
+
+    /** How much is read from a client that does not read its replies: a long pipeline. */
+    private static final int BLOCKED_INPUT_BYTES_MAX = 16 << 20;
+
+    /** Reading pauses until the next turn after this much. Short commands do not pay for the system calls of a pause. */
+    private static final int BYTES_BETWEEN_TURNS = 4 << 10;
+
+    /** How long neither side may take what the other sends. */
+    private static final int STALL_SECONDS_MAX = 10;
+
+    private final Session session;
+    private final RedisPort port;
+    private final ClientTurns turns;
+    private final Runnable turn = this::takeTurn;
+    private ChannelHandlerContext context;
+    private SocketInput input;
+    private SocketOutput output;
+    private CommandPipeline pipeline;
+    private ClientMemory.Account memory;
+    private State state = State.WANTS_BYTES;
+    private boolean isTurnDue;
+    private boolean isInTurn;
+    private boolean isClosing;
+    private ScheduledFuture<?> stall;
+
+    RedisConnection(Session session) {
+        this.session = session;
+        this.port = session.port();
+        this.turns = port.node().network().turns();
+    }
+
+    Session session() {
+        return session;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        context = ctx;
+        input = new SocketInput(ctx.alloc());
+        output = new SocketOutput(ctx, port.unreadBytesMax());
+        pipeline = new CommandPipeline(session, output, this::askForTurn);
+        memory = port.node().network().memory().open(ctx.channel(), "Redis");
+        session.countMemoryIn(this);
+        // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
+        ctx.channel().closeFuture().addListener(closed -> onClosed());
+        if (!port.admit(this)) {
+            new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
+            session.hasQuit = true;
+        }
+        askForTurn();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        if (session.isClosed() || state == State.ENDED) {
+            ((ByteBuf) bytes).release();
+        } else {
+            input.add((ByteBuf) bytes);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        session.onInput();
+        askForTurn();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            session.hasInputEnded = true;
+            HalfClosure.keepWritable(ctx.channel());
+            askForTurn();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            askForTurn();
+        }
+    }
+
+    /** The port drains. */
+    void finish() {
+        askForTurn();
+    }
+
+    private void askForTurn() {
+        // A turn sees at its end what has happened during it.
+        if (isInTurn || session.isClosed()) {
+            return;
+        }
+        if (!isTurnDue) {
+            isTurnDue = true;
+            turns.run(turn);
+        }
+        if (isTurnDue && !session.isClosed()) {
+            if (input.unjoinedBytes() >= BYTES_BETWEEN_TURNS) {
+                context.channel().config().setAutoRead(false);
+            }
+            recount();
+        }
+    }
+
+    private void takeTurn() {
+        isTurnDue = false;
+        if (session.isClosed()) {
+            return;
+        }
+        isInTurn = true;
+        try {
+            work();
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(context, e);
+        } finally {
+            isInTurn = false;
+        }
+        if (session.isClosed()) {
+            discard();
+        } else if (hasMoreWork()) {
+            isTurnDue = true;
+            turns.runLater(turn);
+        }
+    }
+
+    private void work() {
+        if (state != State.ENDED) {
+            state = pipeline.work(input.join(state == State.WANTS_BYTES));
+            input.dropParsed();
+        }
+        if (state == State.WANTS_BYTES && session.hasInputEnded && input.unjoinedBytes() == 0) {
+            state = State.ENDED;
+        }
+        output.send(turns);
+        if (state == State.ENDED && output.isEmpty() && !isClosing) {
+            isClosing = true;
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+        if (!session.isClosed()) {
+            readOrNot();
+            recount();
+        }
+    }
+
+    private boolean hasMoreWork() {
+        return state == State.YIELDS
+                || (state == State.WANTS_BYTES && input.unjoinedBytes() > 0)
+                || (state == State.BLOCKED && !output.isFull())
+                || (!output.isEmpty() && context.channel().isWritable());
+    }
+
+    private void readOrNot() {
+        boolean isBlocked = state == State.BLOCKED;
+        boolean reads = state == State.WANTS_BYTES
+                || (state != State.ENDED
+                        && input.readableBytes() < (isBlocked ? BLOCKED_INPUT_BYTES_MAX : SocketInput.JOINED_BYTES));
+        if (!session.hasInputEnded && context.channel().config().isAutoRead() != reads) {
+            context.channel().config().setAutoRead(reads);
+        }
+        boolean isStalled = !reads && isBlocked && output.isFull();
+        if (isStalled && stall == null) {
+            stall = context.executor().schedule(this::onStall, STALL_SECONDS_MAX, TimeUnit.SECONDS);
+        } else if (!isStalled && stall != null) {
+            stall.cancel(false);
+            stall = null;
+        }
+    }
+
+    @Override
+    public void recount() {
+        memory.hold(totalBytes());
+    }
+
+    @Override
+    public long inputBytes() {
+        return input.readableBytes();
+    }
+
+    @Override
+    public long outputBytes() {
+        return output.heldBytes();
+    }
+
+    @Override
+    public long totalBytes() {
+        return input.heldBytes() + output.heldBytes() + pipeline.heldBytes() + session.heldBytes();
+    }
+
+    private void onStall() {
+        port.sparseLog().warn("closed Redis connection {}: the client is not reading its replies", remoteAddress());
+        close();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException) {
+            LOGGER.debug("Redis connection {} failed: {}", remoteAddress(), cause.toString());
+        } else {
+            port.sparseLog().warn("closed Redis connection {}", remoteAddress(), cause);
+        }
+        close();
+    }
+
+    private Object remoteAddress() {
+        return context.channel().remoteAddress();
+    }
+
+    private void close() {
+        session.onClosed();
+        context.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    private void onClosed() {
+        session.onClosed();
+        if (!isInTurn) {
+            discard();
+        }
+    }
+
+    private void discard() {
+        input.discard();
+        output.discard();
+        pipeline.discard();
+        session.reset();
+        if (stall != null) {
+            stall.cancel(false);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        port.onClosed(this);
+    }
+}

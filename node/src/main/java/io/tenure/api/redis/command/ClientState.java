@@ -1,0 +1,45 @@
+package io.tenure.api.redis.command;
+
+/** What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws away. */
+public final class ClientState {
+    /** After READONLY, a follower serves the reads of this connection. */
+    boolean readsHere;
+
+    /** After Valkey's CLIENT CAPA redirect. */
+    boolean takesRedirects;
+
+    /** The client may believe that it uses another database, so it must not touch the keys of database 0. */
+    public boolean hasSelectFailed;
+
+    String name = "";
+    String libraryName = "";
+    String libraryVersion = "";
+
+    /** Shared by all connections of a listener. */
+    LoadedScripts scripts;
+
+    ClientState(LoadedScripts scripts) {
+        this.scripts = scripts;
+    }
+
+    ClientState draft() {
+        ClientState draft = new ClientState(scripts.draft());
+        draft.readsHere = readsHere;
+        draft.takesRedirects = takesRedirects;
+        draft.hasSelectFailed = hasSelectFailed;
+        draft.name = name;
+        draft.libraryName = libraryName;
+        draft.libraryVersion = libraryVersion;
+        return draft;
+    }
+
+    /** Publishes the scripts of this draft, and returns it as the state to continue with. */
+    ClientState commit() {
+        scripts = scripts.commit();
+        return this;
+    }
+
+    long heldBytes() {
+        return (long) name.length() + libraryName.length() + libraryVersion.length();
+    }
+}

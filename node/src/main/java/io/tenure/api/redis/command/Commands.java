@@ -1,0 +1,164 @@
+package io.tenure.api.redis.command;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** All commands by name, and what every request goes through before its own handler. */
+public final class Commands {
+    private static final Set<String> WHILE_SUBSCRIBED =
+            Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");
+
+    /** An MSET of as many keys as a transaction takes. Planning a longer command would hold up the event loop. */
+    private static final int WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
+
+    /** These are planned in parts, so they may be longer. */
+    private static final Set<String> DELETIONS = Set.of("del", "unlink");
+
+    private static final int PATTERN_BYTES_MAX = 1024;
+
+    private final Map<String, Command> byName = new LinkedHashMap<>();
+
+    public Commands() {
+        Stream.of(
+                        StringCommands.all(),
+                        KeyCommands.all(),
+                        new Keyspace().all(),
+                        Multi.all(),
+                        new Scripts().all(),
+                        ConnectionCommands.all(),
+                        Subscriptions.all(),
+                        ServerCommands.all(),
+                        ClusterCommands.all(),
+                        List.of(Command.alone(
+                                "command", -1, (session, request) -> Task.inTurn(() -> describe(request)))))
+                .flatMap(List::stream)
+                .forEach(command -> byName.put(command.name(), command));
+    }
+
+    /** What is to be done for it; an error is a plan like any other. */
+    public Task plan(Session session, Request request) {
+        try {
+            Command command = find(session, request);
+            return session.multi().isOpen() && command.kind() != Command.Kind.CONTROL
+                    ? session.multi().queue(command, request)
+                    : command.handler().plan(session, request);
+        } catch (CommandException e) {
+            return Plan.of(e.reply());
+        }
+    }
+
+    private Command find(Session session, Request request) {
+        Command command = byName.get(request.word(0));
+        CommandException refusal = refusal(session, request, command);
+        if (refusal != null) {
+            session.multi().onRefused(command);
+            if (request.word(0).equals("select") && !session.multi().isOpen()) {
+                session.state.hasSelectFailed |=
+                        request.count() != 2 || !request.word(1).equals("0");
+            }
+            throw refusal;
+        }
+        session.onCommand(command);
+        return command;
+    }
+
+    private static CommandException refusal(Session session, Request request, Command command) {
+        if (request.refusal() != null) {
+            boolean isScript = command != null && command.keys().equals(Command.Keys.OF_SCRIPT);
+            return new CommandException((isScript ? Scripts.REFUSED : "ERR ") + request.refusal());
+        }
+        if (command == null) {
+            return new CommandException("ERR unknown command '" + request.shown(0)
+                    + "'; Tenure stores only strings, and COMMAND LIST shows the supported commands");
+        }
+        if (!command.takes(request)) {
+            return CommandException.wrongCount(command.name());
+        }
+        if (session.onlyListens() && !WHILE_SUBSCRIBED.contains(command.name())) {
+            return new CommandException("ERR Can't execute '" + command.name()
+                    + "': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+        // A queued SELECT may still succeed; EXEC checks each command again.
+        if (session.state.hasSelectFailed
+                && command.touchesKeys()
+                && !session.multi().hasQueuedSelect()) {
+            return CommandException.afterFailedSelect();
+        }
+        if (request.count() > WORDS_MAX && !DELETIONS.contains(command.name())) {
+            return tooLong(request, command);
+        }
+        return redirection(session, request, command);
+    }
+
+    private static CommandException tooLong(Request request, Command command) {
+        int arguments = request.count() - 1;
+        return new CommandException(
+                command.kind() == Command.Kind.READ
+                        ? "ERR a read of " + arguments + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed"
+                        : "ERR '" + command.name() + "' with " + arguments + " arguments; at most " + (WORDS_MAX - 1)
+                                + " are allowed");
+    }
+
+    private static CommandException redirection(Session session, Request request, Command command) {
+        int firstKey = command.keys().first();
+        // Every node refuses a key that is too long, and computing its slot would take long.
+        HostPort leader =
+                firstKey == 0 || firstKey >= request.count() || request.array(firstKey).length > Limits.KEY_BYTES_MAX
+                        ? null
+                        : session.sendsAwayTo(command.kind() == Command.Kind.READ);
+        if (leader == null) {
+            return null;
+        }
+        String word = session.state.takesRedirects ? "REDIRECT" : "MOVED " + Slots.of(request.array(firstKey));
+        return new CommandException(word + " " + leader.host() + ":" + leader.port());
+    }
+
+    private List<ByteString> names(Request request) {
+        List<ByteString> all =
+                byName.keySet().stream().map(ByteString::copyFromUtf8).toList();
+        if (request.count() == 2) {
+            return all;
+        }
+        if (request.count() != 5 || !request.word(2).equals("filterby")) {
+            throw CommandException.syntax();
+        }
+        return switch (request.word(3)) {
+            case "pattern" -> Glob.matchNames(request.from(4), PATTERN_BYTES_MAX, all);
+            case "module" -> List.of();
+            case "aclcat" -> throw new CommandException("ERR Tenure has no ACL categories; filter by PATTERN");
+            default -> throw CommandException.syntax();
+        };
+    }
+
+    private Reply describe(Request request) {
+        Stream<Command> all = byName.values().stream();
+        return switch (request.count() == 1 ? "info" : request.word(1)) {
+            case "count" -> {
+                Command.requireCount(request, 2, 2);
+                yield Reply.of(byName.size());
+            }
+            case "list" ->
+                new Reply.Array(
+                        names(request).stream().<Reply>map(Reply.Bulk::new).toList());
+            case "docs" -> Reply.map();
+            case "info" -> {
+                Stream<Command> asked = request.count() <= 2
+                        ? all
+                        : IntStream.range(2, request.count()).mapToObj(place -> byName.get(request.word(place)));
+                yield new Reply.Array(asked.map(command -> command == null ? Reply.NULL : command.description())
+                        .toList());
+            }
+            default -> throw Command.unknownSubcommand(request);
+        };
+    }
+}

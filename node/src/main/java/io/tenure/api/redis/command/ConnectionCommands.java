@@ -1,0 +1,117 @@
+package io.tenure.api.redis.command;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import java.util.List;
+import java.util.function.Function;
+
+/** What clients send when they connect, and what else concerns their connection alone. */
+final class ConnectionCommands {
+    private static final Reply PONG = new Reply.Status("PONG");
+
+    private ConnectionCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                Command.local("ping", -1, ConnectionCommands::ping),
+                Command.local("echo", 2, (session, request) -> new Reply.Bulk(request.bytes(1))),
+                Command.local("auth", -2, (session, request) -> authenticate(request)),
+                Command.local("select", 2, ConnectionCommands::select),
+                new Command("client", -2, Command.Kind.LOCAL, Command.Keys.NONE, ClientCommand::plan),
+                Command.alone("hello", -1, (session, request) -> Task.inTurn(() -> hello(session, request))),
+                atAnyTime("quit", -1, ConnectionCommands::quit),
+                atAnyTime("reset", 1, ConnectionCommands::reset));
+    }
+
+    private static Command atAnyTime(String name, int arity, Function<Session, Reply> reply) {
+        return new Command(
+                name,
+                arity,
+                Command.Kind.CONTROL,
+                Command.Keys.NONE,
+                (session, request) -> Task.inTurn(() -> reply.apply(session)));
+    }
+
+    private static Reply ping(Session session, Request request) {
+        if (request.count() > 2) {
+            throw CommandException.wrongCount("ping");
+        }
+        Reply message = new Reply.Bulk(request.count() == 2 ? request.bytes(1) : ByteString.EMPTY);
+        if (session.onlyListens()) {
+            return Reply.array(Reply.of("pong"), message);
+        }
+        return request.count() == 2 ? message : PONG;
+    }
+
+    /** As a Redis without passwords answers: who believes that there is one is to learn better. */
+    private static Reply authenticate(Request request) {
+        if (request.count() == 2) {
+            throw new CommandException(
+                    "ERR AUTH <password> called without any password configured for the default user. Tenure has no passwords");
+        }
+        if (request.count() > 3) {
+            throw CommandException.syntax();
+        }
+        return admit(request, 1);
+    }
+
+    private static Reply admit(Request request, int userPlace) {
+        if (!request.shown(userPlace).equals("default")) {
+            throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        return Reply.OK;
+    }
+
+    /** Many clients ignore the error, and would then overwrite or flush the keys of database 0. */
+    private static Reply select(Session session, Request request) {
+        session.state.hasSelectFailed = true;
+        if (request.integer(1) != 0) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        session.state.hasSelectFailed = false;
+        return Reply.OK;
+    }
+
+    private static Reply hello(Session session, Request request) {
+        long version = request.count() == 1
+                ? (session.isResp3 ? 3 : 2)
+                : Request.parseInteger(request.bytes(1))
+                        .orElseThrow(
+                                () -> new CommandException("ERR Protocol version is not an integer or out of range"));
+        if (version != 2 && version != 3) {
+            throw new CommandException("NOPROTO unsupported protocol version");
+        }
+        String name = session.state.name;
+        for (int place = 2; place < request.count(); place += 2) {
+            if (request.word(place).equals("auth") && place + 2 < request.count()) {
+                admit(request, ++place);
+            } else if (request.word(place).equals("setname") && place + 1 < request.count()) {
+                name = ClientCommand.name(request, place + 1);
+            } else {
+                throw new CommandException("ERR Syntax error in HELLO option '" + request.shown(place) + "'");
+            }
+        }
+        session.state.name = name;
+        session.isResp3 = version == 3;
+        return Reply.map(
+                Reply.of("server"), Reply.of("redis"),
+                Reply.of("version"), Reply.of(ServerCommands.REDIS_VERSION),
+                Reply.of("proto"), Reply.of(version),
+                Reply.of("id"), Reply.of(session.id()),
+                Reply.of("mode"), Reply.of(session.port().mode()),
+                Reply.of("role"), Reply.of(session.port().isMaster() ? "master" : "replica"),
+                Reply.of("modules"), Reply.array());
+    }
+
+    private static Reply quit(Session session) {
+        session.hasQuit = true;
+        return Reply.OK;
+    }
+
+    private static Reply reset(Session session) {
+        session.reset();
+        return new Reply.Status("RESET");
+    }
+}

@@ -1,0 +1,62 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Request;
+
+/** The four ways in which Redis tells when a key is to go. Dates are turned into "from now" by this machine's wall clock. */
+enum Expiration {
+    EX(1000, false),
+    PX(1, false),
+    EXAT(1000, true),
+    PXAT(1, true);
+
+    private final int unitMillis;
+    private final boolean isDate;
+
+    Expiration(int unitMillis, boolean isDate) {
+        this.unitMillis = unitMillis;
+        this.isDate = isDate;
+    }
+
+    /** Null if the word is none of them. */
+    static Expiration named(String word) {
+        return switch (word) {
+            case "ex" -> EX;
+            case "px" -> PX;
+            case "exat" -> EXAT;
+            case "pxat" -> PXAT;
+            default -> null;
+        };
+    }
+
+    /** Of the argument at this place; 0 if it lies in the past. */
+    long millisFromNow(Request request, int place) {
+        long now = System.currentTimeMillis();
+        try {
+            long date = Math.addExact(Math.multiplyExact(request.integer(place), unitMillis), isDate ? 0 : now);
+            return date <= now ? 0 : date - now;
+        } catch (ArithmeticException e) {
+            throw invalid(request);
+        }
+    }
+
+    /** The same where the argument must be above 0. */
+    long positiveMillisFromNow(Request request, int place) {
+        if (request.integer(place) <= 0) {
+            throw invalid(request);
+        }
+        return millisFromNow(request, place);
+    }
+
+    /** What is left of a deadline, told this way, to the nearest unit. */
+    long tell(long millisLeft) {
+        long millis = millisLeft + (isDate ? System.currentTimeMillis() : 0);
+        return millis < 0
+                ? Long.MAX_VALUE / unitMillis
+                : millis / unitMillis + (2 * (millis % unitMillis) >= unitMillis ? 1 : 0);
+    }
+
+    private static CommandException invalid(Request request) {
+        return new CommandException("ERR invalid expire time in '" + request.word(0) + "' command");
+    }
+}

@@ -1,0 +1,217 @@
+package io.tenure.api.redis.command;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Commands about all keys, which go through them in order, page by page. What a pattern begins with narrows the search. */
+final class Keyspace {
+    private static final int COUNT_DEFAULT = 10;
+    private static final int KEYS_MAX = 100_000;
+    private static final ByteString ANY = ByteString.copyFromUtf8("*");
+
+    private final Cursors cursors = new Cursors();
+
+    List<Command> all() {
+        return List.of(
+                Command.alone("scan", -2, this::scan),
+                Command.alone("keys", 2, (session, request) -> keys(session, request.bytes(1))),
+                Command.alone("dbsize", 1, (session, request) -> size(session)),
+                Command.alone("flushdb", -1, Keyspace::flush),
+                Command.alone("flushall", -1, Keyspace::flush));
+    }
+
+    /**
+     * Keys of one state.
+     *
+     * @param rest of the span; null if there is none
+     */
+    private record Page(List<ByteString> keys, long count, KeySpan rest) {
+        long heldBytes() {
+            return keys.stream()
+                    .mapToLong(key -> key.size() + Reply.OVERHEAD_BYTES)
+                    .sum();
+        }
+
+        static Page of(KeySpan span, Result.Spanned answer) {
+            ScanReply scan = answer.reply().getScan();
+            List<ByteString> keys =
+                    scan.getKeysList().stream().map(KeyState::getKey).toList();
+            if (keys.isEmpty() || keys.size() == scan.getCount()) {
+                return new Page(keys, scan.getCount(), null);
+            }
+            // A copy, as a key is a view of an array that holds its value, too.
+            ByteString start =
+                    ByteString.copyFrom(Spans.behind(keys.get(keys.size() - 1)).toByteArray());
+            return new Page(
+                    keys, scan.getCount(), span.toBuilder().setStart(start).build());
+        }
+    }
+
+    private static CompletableFuture<Result> ask(Session session, KeySpan span, int limit) {
+        ScanRequest.Builder scan = ScanRequest.newBuilder()
+                .setSpan(span)
+                .setLimit(limit)
+                .setKeysOnly(true)
+                .setMode(ReadMode.FOLLOWER);
+        return session.continueInTurn(session.port()
+                .forwarder()
+                .readSpan(
+                        ClientRequest.newBuilder().setScan(scan).build(),
+                        session.port().timeoutMillis()));
+    }
+
+    private static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
+        return ask(session, span, limit)
+                .thenApply(result -> Page.of(span, CommandException.expect(session, Result.Spanned.class, result)));
+    }
+
+    /** Returns copies of the keys that match, and counts them as memory of the job. */
+    private static CompletableFuture<List<Reply>> match(Session session, Glob glob, Page page) {
+        long pageBytes = page.heldBytes();
+        session.holdForJob(pageBytes);
+        glob.begin(page.keys());
+        return session.repeatInTurns(glob::matchMore).thenApply(done -> {
+            // A key is a view of an array that also holds its value.
+            List<Reply> found = glob.takeMatches().stream()
+                    .<Reply>map(key -> new Reply.Bulk(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
+                    .toList();
+            session.holdForJob(found.stream().mapToLong(Reply::heldBytes).sum() - pageBytes);
+            return found;
+        });
+    }
+
+    private static Task.Job size(Session session) {
+        return () -> page(session, KeySpan.getDefaultInstance(), 0).thenApply(page -> Reply.of(page.count()));
+    }
+
+    private Task scan(Session session, Request request) {
+        ByteString pattern = ANY;
+        long count = COUNT_DEFAULT;
+        boolean ofStrings = true;
+        for (int place = 2; place < request.count(); place += 2) {
+            switch (place + 1 < request.count() ? request.word(place) : "") {
+                case "match" -> pattern = request.bytes(place + 1);
+                case "count" -> count = request.integer(place + 1);
+                case "type" -> ofStrings = request.word(place + 1).equals("string");
+                default -> throw CommandException.syntax();
+            }
+        }
+        if (count < 1) {
+            throw CommandException.syntax();
+        }
+        Glob glob = new Glob(pattern);
+        KeySpan span = from(request, Spans.ofPrefix(glob.prefix()));
+        int limit = (int) Math.min(count, Limits.KEYS_A_REQUEST_MAX);
+        if (!ofStrings || span == null) {
+            return Plan.of(scanned(0, List.of()));
+        }
+        return (Task.Job) () -> {
+            session.holdForJob(glob.heldBytes());
+            return page(session, span, limit)
+                    .thenCompose(page -> match(session, glob, page)
+                            .thenApply(found -> scanned(
+                                    page.rest() == null
+                                            ? 0
+                                            : cursors.add(page.rest().getStart()),
+                                    found)));
+        };
+    }
+
+    /** What the cursor leaves of the span; null if nothing. The pattern may be another than before. */
+    private KeySpan from(Request request, KeySpan span) {
+        long cursor =
+                Request.parseInteger(request.bytes(1)).orElseThrow(() -> new CommandException("ERR invalid cursor"));
+        ByteString start = cursor == 0 ? span.getStart() : cursors.use(cursor);
+        if (start == null) {
+            throw new CommandException(
+                    "ERR invalid cursor: it belongs to another node, or has expired; restart the scan with cursor 0");
+        }
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        if (span.hasEnd() && order.compare(start, span.getEnd()) >= 0) {
+            return null;
+        }
+        return order.compare(start, span.getStart()) > 0
+                ? span.toBuilder().setStart(start).build()
+                : span;
+    }
+
+    private static Reply scanned(long cursor, List<Reply> keys) {
+        return Reply.array(Reply.of(Long.toString(cursor)), new Reply.Array(keys));
+    }
+
+    private static Task.Job keys(Session session, ByteString pattern) {
+        return () -> {
+            Glob glob = new Glob(pattern);
+            session.holdForJob(glob.heldBytes());
+            return gather(session, glob, Spans.ofPrefix(glob.prefix()), new ArrayList<>(), 0);
+        };
+    }
+
+    private static CompletableFuture<Reply> gather(
+            Session session, Glob glob, KeySpan span, List<Reply> found, long bytesBefore) {
+        return page(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(page -> {
+            KeySpan rest = page.rest();
+            return match(session, glob, page).thenCompose(more -> {
+                found.addAll(more);
+                long bytes = bytesBefore
+                        + more.stream()
+                                .mapToLong(key -> key.ownBytes() - Reply.OVERHEAD_BYTES)
+                                .sum();
+                if (found.size() > KEYS_MAX || bytes > Limits.ANSWER_BYTES_MAX) {
+                    throw new CommandException("ERR more than " + KEYS_MAX + " keys match, or more than "
+                            + Limits.ANSWER_BYTES_MAX + " bytes of them; use SCAN");
+                }
+                return rest == null
+                        ? CompletableFuture.completedFuture(new Reply.Array(found))
+                        : gather(session, glob, rest, found, bytes);
+            });
+        });
+    }
+
+    /** What is written meanwhile stays. The first transaction tells where "meanwhile" begins, and sees to it that keys have revisions. */
+    private static Task.Job flush(Session session, Request request) {
+        if (!request.endsWithFlushMode(1)) {
+            throw CommandException.syntax();
+        }
+        return () -> session.transact(TransactionRequest.getDefaultInstance()).thenCompose(start -> {
+            long startIndex =
+                    CommandException.expect(session, Result.Judged.class, start).index();
+            Deletion deletion = new Deletion(
+                    session,
+                    key -> Steps.of(StepKind.DELETE, key)
+                            .addConditions(Steps.when(key).setRevisionAtMost(startIndex))
+                            .build());
+            return flush(session, deletion, KeySpan.getDefaultInstance());
+        });
+    }
+
+    private static CompletableFuture<Reply> flush(Session session, Deletion deletion, KeySpan span) {
+        return ask(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(result -> {
+            Page page = Page.of(span, deletion.expect(Result.Spanned.class, result));
+            long pageBytes = page.heldBytes();
+            KeySpan rest = page.rest();
+            session.holdForJob(pageBytes);
+            return deletion.delete(page.keys()).thenCompose(done -> {
+                session.holdForJob(-pageBytes);
+                return rest == null ? CompletableFuture.completedFuture(Reply.OK) : flush(session, deletion, rest);
+            });
+        });
+    }
+}

@@ -1,0 +1,54 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A command as steps of a transaction, which it may share with its neighbours.
+ *
+ * @param conditions of the whole transaction, which is then its own; if one does not hold, the answer is a null array
+ * @param needsTime whether the answer tells what is left of a deadline, which only the leader knows
+ * @param wording makes the answer; may throw a {@link CommandException}
+ * @param endsBatch whether later commands can be planned only after this one has its reply
+ */
+public record Plan(
+        List<KeyCondition> conditions,
+        List<KeyStep> steps,
+        boolean needsTime,
+        Function<Results, Reply> wording,
+        long heldBytes,
+        boolean endsBatch)
+        implements Task {
+    /** Needs no data. */
+    static Plan of(Reply reply) {
+        return new Plan(List.of(), List.of(), false, results -> reply, reply.heldBytes(), false);
+    }
+
+    static Plan of(KeyStep.Builder step, Function<Results, Reply> wording) {
+        return of(List.of(step.build()), wording);
+    }
+
+    static Plan of(List<KeyStep> steps, Function<Results, Reply> wording) {
+        return new Plan(List.of(), steps, false, wording, 0, false);
+    }
+
+    static Plan needingTime(List<KeyStep> steps, Function<Results, Reply> wording) {
+        return new Plan(List.of(), steps, true, wording, 0, false);
+    }
+
+    public boolean needsData() {
+        return !steps.isEmpty() || !conditions.isEmpty();
+    }
+
+    public Reply reply(Results results) {
+        try {
+            return wording.apply(results);
+        } catch (CommandException e) {
+            return e.reply();
+        }
+    }
+}

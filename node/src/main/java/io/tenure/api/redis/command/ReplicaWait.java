@@ -1,0 +1,93 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.client.logic.Result;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * WAIT: how many members beside the leader hold what the connection has written. A majority has it on disk before any write is
+ * answered, so only who wants more has to wait; then the members are asked.
+ */
+final class ReplicaWait {
+    private static final int PAUSE_MILLIS_MAX = 250;
+
+    private final Session session;
+    private final RedisNode node;
+    private final long wanted;
+    private final long endNanos;
+    private final CompletableFuture<Reply> reply = new CompletableFuture<>();
+    private final Set<Integer> holders = new HashSet<>();
+    private int pauseMillis;
+
+    private ReplicaWait(Session session, long wanted, long millis) {
+        this.session = session;
+        this.node = session.port().node();
+        this.wanted = Math.min(wanted, node.cluster().clientAddresses().size() - 1);
+        endNanos = node.network().clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** A time-out of 0, for ever to Redis, is that of all commands here. */
+    static Task plan(Session session, Request request) {
+        long wanted = request.integer(1);
+        long millis = request.integer(2);
+        if (millis < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        if (wanted <= ofMajority(session)) {
+            return Plan.of(List.of(), results -> Reply.of(session.isLastWriteUnknown() ? 0 : ofMajority(session)));
+        }
+        long millisMax = millis == 0 ? session.port().timeoutMillis() : Math.min(millis, Integer.MAX_VALUE);
+        return (Task.Job) () -> new ReplicaWait(session, wanted, millisMax).run();
+    }
+
+    private static int ofMajority(Session session) {
+        return session.port().node().cluster().clientAddresses().size() / 2;
+    }
+
+    private CompletableFuture<Reply> run() {
+        if (session.isLastWriteUnknown()) {
+            return CompletableFuture.completedFuture(Reply.of(0));
+        }
+        ask();
+        return reply;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Each round ends by completing the reply, or by the next round.
+    private void ask() {
+        long leftMillis =
+                TimeUnit.NANOSECONDS.toMillis(endNanos - node.network().clock().nanoTime());
+        boolean isLeft =
+                session.isClosed() || session.hasInputEnded || session.port().isDraining();
+        if (holders.size() > wanted || leftMillis <= 0 || (isLeft && pauseMillis > 0)) {
+            reply.complete(Reply.of(Math.max(ofMajority(session), holders.size() - 1)));
+            return;
+        }
+        pauseMillis = (int) Math.min(leftMillis, Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis + 1));
+        CompletableFuture<?>[] round = node.cluster().clientAddresses().keySet().stream()
+                .filter(member -> !holders.contains(member))
+                .map(member -> node.forwarder()
+                        .status(member, (int)
+                                Math.min(leftMillis, session.port().timeoutMillis()))
+                        .thenAccept(this::note))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(round)
+                .thenRun(() -> node.network()
+                        .loop()
+                        .schedule(
+                                () -> node.network().turns().run(this::ask),
+                                holders.size() > wanted ? 0 : pauseMillis,
+                                TimeUnit.MILLISECONDS));
+    }
+
+    private void note(Result result) {
+        if (result instanceof Result.Status told && told.status().getCommitIndex() >= session.writtenIndex()) {
+            holders.add(told.status().getNodeId());
+        }
+    }
+}

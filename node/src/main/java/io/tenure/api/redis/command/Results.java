@@ -1,0 +1,75 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.StepReply;
+import java.util.List;
+
+/**
+ * What the steps of one {@link Plan} came to. If the first answer was lost and the transaction sent again, only this is known: that it
+ * is done, and whether it has changed anything. Whatever else is asked for then throws, so that no answer is made up.
+ *
+ * @param steps null if they are lost
+ * @param changedAny whether the plan changed a key; null if other plans may have
+ * @param timeMillis cluster time
+ */
+public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis) {
+    /** Of a plan without steps. */
+    public static final Results NONE = new Results(List.of(), false, 0);
+
+    /** The memory of the objects that hold the result for one key. */
+    private static final int KEY_OVERHEAD_BYTES = 192;
+
+    /** The memory that a result of the forwarder uses. */
+    public static long heldBytes(Result result) {
+        long bytes = 0;
+        if (result instanceof Result.FoundMany found) {
+            for (KeyVersion version : found.versions()) {
+                bytes += KEY_OVERHEAD_BYTES + version.getValue().size();
+            }
+        } else if (result instanceof Result.Judged evaluated) {
+            bytes = evaluated.reply().getSerializedSize()
+                    + (long) KEY_OVERHEAD_BYTES * evaluated.reply().getStepsCount();
+        } else if (result instanceof Result.Spanned page) {
+            bytes = page.reply().getSerializedSize()
+                    + (long) KEY_OVERHEAD_BYTES * page.reply().getScan().getKeysCount();
+        }
+        return bytes;
+    }
+
+    /** Those of a part of the steps. */
+    public Results part(int from, int count, boolean isAll) {
+        return new Results(
+                steps == null ? null : steps.subList(from, from + count), isAll ? changedAny : null, timeMillis);
+    }
+
+    StepReply step(int place) {
+        if (steps == null) {
+            throw new CommandException(CommandException.LOST);
+        }
+        return steps.get(place);
+    }
+
+    /** Of a step without which the plan changes nothing. */
+    boolean changed(int place) {
+        return (steps == null && changedAny != null) ? changedAny : step(place).getChanged();
+    }
+
+    /** Of such a step, if it may be taken and yet change nothing. */
+    boolean taken(int place) {
+        return (steps == null && Boolean.TRUE.equals(changedAny))
+                || !step(place).getSkipped();
+    }
+
+    /** Whether the key was there after the step. */
+    boolean present(int place) {
+        return step(place).getRevision() != 0;
+    }
+
+    /** The value before the step, which must have asked for it. */
+    Reply previous(int place) {
+        return Reply.of(step(place).getPrevious());
+    }
+}

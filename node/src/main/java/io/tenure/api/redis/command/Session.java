@@ -1,0 +1,246 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.RedisPort;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.transport.ClientTurns;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** What a connection has said of itself, and what its commands leave behind for later ones. */
+public final class Session {
+    /** The memory account of the connection, in bytes. */
+    public interface Memory {
+        /** Reports the current use to the budget, which may close the connection. */
+        void recount();
+
+        long inputBytes();
+
+        long outputBytes();
+
+        long totalBytes();
+    }
+
+    /** A job reports its memory to the budget after it has grown by this much. */
+    private static final int RECOUNT_BYTES = 16 << 10;
+
+    private final RedisPort port;
+    private final long id;
+    private final String remoteAddress;
+    private final long sinceMillis = System.currentTimeMillis();
+    private final Multi multi = new Multi(this);
+
+    final Subscriptions channels = new Subscriptions();
+    final Subscriptions patterns = new Subscriptions();
+    public ClientState state;
+    public boolean isResp3;
+    public boolean hasQuit;
+
+    /** The client sends no more; it may be gone, or wait for its answers. */
+    public boolean hasInputEnded;
+
+    private Memory memory;
+    private long jobBytes;
+    private long repliesToSkip;
+    private long lastInputMillis = sinceMillis;
+    private String lastCommand = "NULL";
+    private long writtenIndex;
+    private boolean isLastWriteUnknown;
+    private boolean isClosed;
+
+    public Session(RedisPort port, long id, String remoteAddress) {
+        this.port = port;
+        this.id = id;
+        this.remoteAddress = remoteAddress;
+        state = new ClientState(port.scripts());
+    }
+
+    public RedisPort port() {
+        return port;
+    }
+
+    long id() {
+        return id;
+    }
+
+    public Multi multi() {
+        return multi;
+    }
+
+    public void countMemoryIn(Memory account) {
+        memory = account;
+    }
+
+    /** The memory that outlasts a command, and that of the running job. */
+    public long heldBytes() {
+        return state.heldBytes() + channels.heldBytes() + patterns.heldBytes() + multi.heldBytes() + jobBytes;
+    }
+
+    /** Counts memory until {@link #endJob}; a negative number gives it back earlier. This may close the connection. */
+    void holdForJob(long bytes) {
+        long before = jobBytes;
+        jobBytes += bytes;
+        if (jobBytes / RECOUNT_BYTES != before / RECOUNT_BYTES) {
+            memory.recount();
+        }
+    }
+
+    public void endJob() {
+        jobBytes = 0;
+    }
+
+    /** Sends a transaction for a job, which continues as after {@link #continueInTurn}. */
+    CompletableFuture<Result> transact(TransactionRequest transaction) {
+        return continueInTurn(port.forwarder().transact(transaction, port.timeoutMillis()));
+    }
+
+    /**
+     * Delivers a result of the forwarder within the clients' time slice, and counts its memory while it waits. If the connection
+     * closes, the future never completes, which ends the job.
+     */
+    public CompletableFuture<Result> continueInTurn(CompletableFuture<Result> future) {
+        return future.thenCompose(result -> {
+            long bytes = Results.heldBytes(result);
+            holdForJob(bytes);
+            return repeatInTurns(() -> true).thenApply(done -> {
+                holdForJob(-bytes);
+                return result;
+            });
+        });
+    }
+
+    /** Runs a short step within the clients' time slices until it returns true. If the connection closes, the future never completes. */
+    CompletableFuture<Void> repeatInTurns(BooleanSupplier step) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (!isClosed) {
+            // Never within this call: the caller has yet to attach what follows, which must run in the turn too.
+            port.node().network().turns().runLater(() -> repeat(step, done));
+        }
+        return done;
+    }
+
+    private void repeat(BooleanSupplier step, CompletableFuture<Void> done) {
+        ClientTurns turns = port.node().network().turns();
+        try {
+            while (!isClosed) {
+                if (step.getAsBoolean()) {
+                    done.complete(null);
+                    return;
+                }
+                if (turns.isSliceOver()) {
+                    turns.runLater(() -> repeat(step, done));
+                    return;
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            done.completeExceptionally(e);
+        }
+    }
+
+    /** For CLIENT REPLY. */
+    void skipReplies(long count) {
+        repliesToSkip = count;
+    }
+
+    long repliesToSkip() {
+        return repliesToSkip;
+    }
+
+    /** Whether the client wants the reply that is due. Call it once for each command. */
+    public boolean takesNextReply() {
+        if (repliesToSkip == 0) {
+            return true;
+        }
+        repliesToSkip--;
+        return false;
+    }
+
+    public void onInput() {
+        lastInputMillis = System.currentTimeMillis();
+    }
+
+    void onCommand(Command command) {
+        lastCommand = command.name();
+    }
+
+    public void onWrite(Result result) {
+        if (result instanceof Result.Failed failed) {
+            isLastWriteUnknown |= failed.failure() == Result.Failure.UNKNOWN;
+        } else {
+            isLastWriteUnknown = false;
+            writtenIndex =
+                    result instanceof Result.Written written ? written.index() : ((Result.Judged) result).index();
+        }
+    }
+
+    /** Up to here the log holds all that this connection was told is written. */
+    public long writtenIndex() {
+        return writtenIndex;
+    }
+
+    boolean isLastWriteUnknown() {
+        return isLastWriteUnknown;
+    }
+
+    /** What is read under a WATCH must be no older than the revision that it guards. */
+    public int stalenessMillisMax() {
+        return state.readsHere && !multi.isWatching() ? port.readOnlyStalenessMillis() : 0;
+    }
+
+    int subscriptions() {
+        return channels.size() + patterns.size();
+    }
+
+    /** In RESP2, who has subscribed can't tell answers from messages. */
+    public boolean onlyListens() {
+        return !isResp3 && subscriptions() > 0;
+    }
+
+    /** Where a command with keys is to be sent instead; null if it is taken here. */
+    HostPort sendsAwayTo(boolean isRead) {
+        boolean goesItself = port.isCluster() || state.takesRedirects;
+        return goesItself && !(isRead && state.readsHere) ? port.topology().leaderElsewhere() : null;
+    }
+
+    public void onClosed() {
+        isClosed = true;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** As a new connection is. */
+    public void reset() {
+        multi.reset();
+        channels.clear();
+        patterns.clear();
+        isResp3 = false;
+        repliesToSkip = 0;
+        state.readsHere = false;
+        state.hasSelectFailed = false;
+        state.name = "";
+    }
+
+    /** A line of CLIENT LIST. Clients parse every numeric field of Redis 7.2, so those that mean nothing here are constants. */
+    String describe() {
+        HostPort own = port.topology().ownAddress();
+        String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");
+        return "id=" + id + " addr=" + remoteAddress + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
+                + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
+                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 sub=" + channels.size() + " psub="
+                + patterns.size()
+                + " ssub=0 multi=" + (multi.isOpen() ? multi.queuedCommands() : -1) + " qbuf=" + memory.inputBytes()
+                + " qbuf-free=0 argv-mem=0 multi-mem=" + multi.heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="
+                + memory.outputBytes()
+                + " tot-mem=" + memory.totalBytes() + " events=r cmd=" + lastCommand + " user=default redir=-1 resp="
+                + (isResp3 ? 3 : 2)
+                + " lib-name=" + state.libraryName + " lib-ver=" + state.libraryVersion + "\n";
+    }
+
+    private static long secondsSince(long millis) {
+        return TimeUnit.MILLISECONDS.toSeconds(Math.max(0, System.currentTimeMillis() - millis));
+    }
+}

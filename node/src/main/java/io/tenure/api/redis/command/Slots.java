@@ -1,0 +1,35 @@
+package io.tenure.api.redis.command;
+
+/** The slot of a key in Redis Cluster. All slots are the leader's, but clients check the one that MOVED names. */
+final class Slots {
+    static final int LAST = 16_383;
+
+    /** CRC-16/XMODEM. */
+    private static final int POLYNOMIAL = 0x1021;
+
+    private Slots() {}
+
+    /** Of what stands between the first braces, if anything does; else of the whole key. */
+    static int of(byte[] key) {
+        int open = indexOf(key, '{', 0);
+        int close = indexOf(key, '}', open + 1);
+        boolean hasTag = close < key.length && close > open + 1;
+        int crc = 0;
+        for (int at = hasTag ? open + 1 : 0; at < (hasTag ? close : key.length); at++) {
+            crc ^= (key[at] & 0xff) << Byte.SIZE;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ POLYNOMIAL;
+            }
+        }
+        return crc & LAST;
+    }
+
+    /** At least the length if there is none. */
+    private static int indexOf(byte[] key, char wanted, int from) {
+        int at = from;
+        while (at < key.length && key[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+}

@@ -1,0 +1,220 @@
+package io.tenure.api.redis.command;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Keys;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.protocol.Decimals;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Commands that read and write values. */
+final class StringCommands {
+    private static final String NO_FLOAT = "ERR value is not a valid float";
+    private static final Pattern INFINITE = Pattern.compile("[+-]?inf(inity)?");
+
+    /** Longer than any number that {@link Decimals} accepts. */
+    private static final int DECIMAL_BYTES_MAX = 1024;
+
+    /** Nobody's key. Set and deleted within one transaction, so it is in no log; it carries a verdict from one step to the next. */
+    private static final ByteString FLAG = ByteString.copyFromUtf8(Long.toHexString(new SecureRandom().nextLong()));
+
+    private StringCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                Command.read("get", 2, Keys.FIRST, request -> telling(Steps.of(StepKind.GET, request.bytes(1)))),
+                Command.read("mget", -2, Keys.ALL, StringCommands::getMany),
+                Command.read("strlen", 2, Keys.FIRST, request -> length(Steps.of(StepKind.GET, request.bytes(1)))),
+                Command.write("set", -3, Keys.FIRST, StringCommands::set),
+                Command.write("setnx", 3, Keys.FIRST, StringCommands::setIfAbsent),
+                Command.write("setex", 4, Keys.FIRST, request -> setExpiring(request, Expiration.EX)),
+                Command.write("psetex", 4, Keys.FIRST, request -> setExpiring(request, Expiration.PX)),
+                Command.write("mset", -3, Keys.PAIRS, StringCommands::setMany),
+                Command.write("msetnx", -3, Keys.PAIRS, StringCommands::setManyIfAbsent),
+                Command.write(
+                        "getset", 3, Keys.FIRST, request -> telling(Steps.set(request.bytes(1), request.bytes(2)))),
+                Command.write("getdel", 2, Keys.FIRST, request -> telling(Steps.of(StepKind.DELETE, request.bytes(1)))),
+                Command.write("getex", -2, Keys.FIRST, StringCommands::getAndExpire),
+                Command.write("append", 3, Keys.FIRST, StringCommands::append),
+                Command.write("incr", 2, Keys.FIRST, request -> add(request, 1)),
+                Command.write("decr", 2, Keys.FIRST, request -> add(request, -1)),
+                Command.write("incrby", 3, Keys.FIRST, request -> add(request, request.integer(2))),
+                Command.write("decrby", 3, Keys.FIRST, StringCommands::subtract),
+                Command.write("incrbyfloat", 3, Keys.FIRST, StringCommands::addDecimal));
+    }
+
+    /** Answers with the value before the step. */
+    private static Plan telling(KeyStep.Builder step) {
+        return Plan.of(step.setReturnPrevious(true), results -> results.previous(0));
+    }
+
+    private static Plan length(KeyStep.Builder step) {
+        return Plan.of(step, results -> Reply.of(results.step(0).getNumber()));
+    }
+
+    private static Plan getMany(Request request) {
+        List<KeyStep> steps = Steps.each(StepKind.GET, request.from(1), true);
+        return Plan.of(
+                steps,
+                results -> new Reply.Array(IntStream.range(0, steps.size())
+                        .mapToObj(results::previous)
+                        .toList()));
+    }
+
+    private static Plan set(Request request) {
+        ByteString key = request.bytes(1);
+        KeyStep.Builder step = Steps.set(key, request.bytes(2));
+        String condition = null;
+        String deadline = null;
+        int deadlinePlace = 0;
+        for (int place = 3; place < request.count(); place++) {
+            String option = request.word(place);
+            boolean hasArgument = place + 1 < request.count();
+            if (option.equals("get")) {
+                step.setReturnPrevious(true);
+            } else if (option.equals("nx") || option.equals("xx")) {
+                condition = only(condition, option);
+                step.clearConditions().addConditions(Steps.when(key).setPresent(option.equals("xx")));
+            } else if (option.equals("ifeq") && hasArgument) {
+                if (condition != null) {
+                    throw CommandException.syntax();
+                }
+                condition = option;
+                step.addConditions(Steps.when(key).setValue(request.bytes(++place)));
+            } else if (option.equals("keepttl")) {
+                deadline = only(deadline, option);
+                step.setMillisLater(0);
+            } else if (Expiration.named(option) != null && hasArgument) {
+                deadline = only(deadline, option);
+                deadlinePlace = ++place;
+            } else {
+                throw CommandException.syntax();
+            }
+        }
+        if (deadlinePlace > 0) {
+            step.setMillisFromNow(Expiration.named(deadline).positiveMillisFromNow(request, deadlinePlace));
+        }
+        return step.getReturnPrevious() ? telling(step) : okIfSet(step);
+    }
+
+    /** Options of one group exclude each other, but one may be repeated. */
+    private static String only(String before, String option) {
+        if (before != null && !before.equals(option)) {
+            throw CommandException.syntax();
+        }
+        return option;
+    }
+
+    private static Plan okIfSet(KeyStep.Builder step) {
+        if (step.getConditionsCount() == 0) {
+            return Plan.of(step, results -> Reply.OK);
+        }
+        boolean isOverAtOnce = step.hasMillisFromNow() && step.getMillisFromNow() == 0;
+        return Plan.of(step, results -> (isOverAtOnce ? results.taken(0) : results.changed(0)) ? Reply.OK : Reply.NULL);
+    }
+
+    private static Plan setIfAbsent(Request request) {
+        ByteString key = request.bytes(1);
+        return Plan.of(
+                Steps.set(key, request.bytes(2)).addConditions(Steps.when(key).setPresent(false)),
+                results -> Reply.of(results.changed(0)));
+    }
+
+    private static Plan setExpiring(Request request, Expiration expiration) {
+        return okIfSet(Steps.set(request.bytes(1), request.bytes(3))
+                .setMillisFromNow(expiration.positiveMillisFromNow(request, 2)));
+    }
+
+    private static List<KeyStep.Builder> pairs(Request request) {
+        if (request.count() % 2 == 0) {
+            throw CommandException.wrongCount(request.word(0));
+        }
+        return IntStream.range(0, request.count() / 2)
+                .mapToObj(pair -> Steps.set(request.bytes(2 * pair + 1), request.bytes(2 * pair + 2)))
+                .toList();
+    }
+
+    private static Plan setMany(Request request) {
+        return Plan.of(pairs(request).stream().map(KeyStep.Builder::build).toList(), results -> Reply.OK);
+    }
+
+    /** Not by conditions of the whole transaction, which would judge before the earlier commands of a MULTI, and fail them all. */
+    private static Plan setManyIfAbsent(Request request) {
+        KeyStep.Builder raise = Steps.set(FLAG, ByteString.EMPTY);
+        List<KeyStep> steps = new ArrayList<>();
+        for (KeyStep.Builder pair : pairs(request)) {
+            raise.addConditions(Steps.when(pair.getKey()).setPresent(false));
+            steps.add(pair.addConditions(Steps.when(FLAG).setPresent(true)).build());
+        }
+        steps.add(0, raise.build());
+        steps.add(Steps.of(StepKind.DELETE, FLAG).build());
+        return Plan.of(steps, results -> Reply.of(results.changed(0)));
+    }
+
+    private static Plan getAndExpire(Request request) {
+        ByteString key = request.bytes(1);
+        if (request.count() == 2) {
+            return telling(Steps.of(StepKind.GET, key));
+        }
+        KeyStep.Builder step =
+                Steps.of(StepKind.EXPIRE, key).addConditions(Steps.when(key).setPresent(true));
+        Expiration expiration = Expiration.named(request.word(2));
+        if (expiration != null && request.count() == 4) {
+            return telling(step.setMillisFromNow(expiration.positiveMillisFromNow(request, 3)));
+        }
+        if (request.word(2).equals("persist") && request.count() == 3) {
+            return telling(step);
+        }
+        throw CommandException.syntax();
+    }
+
+    private static Plan append(Request request) {
+        return length(Steps.of(StepKind.APPEND, request.bytes(1)).setValue(request.bytes(2)));
+    }
+
+    private static Plan subtract(Request request) {
+        long amount = request.integer(2);
+        if (amount == Long.MIN_VALUE) {
+            throw new CommandException("ERR decrement would overflow");
+        }
+        return add(request, -amount);
+    }
+
+    private static Plan add(Request request, long amount) {
+        KeyStep.Builder step = Steps.of(StepKind.ADD, request.bytes(1)).setAmount(amount);
+        return Plan.of(step.setSkipIfNoSum(true).setReturnPrevious(true), results -> {
+            StepReply sum = results.step(0);
+            if (!sum.getSkipped()) {
+                return Reply.of(sum.getNumber());
+            }
+            boolean wasNumber =
+                    Request.parseInteger(sum.getPrevious().getValue()).isPresent();
+            throw new CommandException(
+                    wasNumber ? "ERR increment or decrement would overflow" : CommandException.NO_INTEGER);
+        });
+    }
+
+    private static Plan addDecimal(Request request) {
+        if (INFINITE.matcher(request.word(2)).matches()) {
+            throw new CommandException("ERR increment would produce NaN or Infinity");
+        }
+        if (request.array(2).length > DECIMAL_BYTES_MAX
+                || !Decimals.isOne(request.bytes(2).toStringUtf8())) {
+            throw new CommandException(NO_FLOAT);
+        }
+        KeyStep.Builder step = Steps.of(StepKind.ADD_DECIMAL, request.bytes(1)).setValue(request.bytes(2));
+        return Plan.of(
+                step.setSkipIfNoSum(true),
+                results -> results.step(0).getSkipped()
+                        ? new Reply.Failure(NO_FLOAT)
+                        : Reply.of(results.step(0).getDecimal()));
+    }
+}

@@ -1,0 +1,73 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.cluster.RedisAddresses;
+import io.tenure.protocol.HostPort;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The cluster as Redis clients of one listener are told of it: one master with all slots, and its replicas. The master is the leader, if
+ * this node can tell where to find that; else this node itself, which forwards. So nobody is sent to a member that is gone.
+ */
+public final class Topology {
+    /** A member that can be reached, with the name that Redis Cluster gives nodes. */
+    record Member(String name, HostPort address, boolean isMaster, boolean isSelf) {}
+
+    private final RedisNode node;
+    private final boolean isCluster;
+    private final HostPort ownAddress;
+    private final Map<Integer, String> names = new TreeMap<>();
+
+    public Topology(RedisNode node, boolean isCluster, HostPort ownAddress) {
+        this.node = node;
+        this.isCluster = isCluster;
+        this.ownAddress = ownAddress;
+        for (int id : node.cluster().clientAddresses().keySet()) {
+            names.put(id, Sha1.of((node.cluster().clusterId() + "/" + id).getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    HostPort ownAddress() {
+        return ownAddress;
+    }
+
+    String ownName() {
+        return names.get(node.cluster().nodeId());
+    }
+
+    /** Null if this node is to be taken for the master. */
+    public HostPort leaderElsewhere() {
+        return elsewhere(node.status().get().leader());
+    }
+
+    private HostPort elsewhere(int member) {
+        if (member == node.cluster().nodeId()) {
+            return null;
+        }
+        RedisAddresses told = node.peers().apply(member);
+        return isCluster ? told.cluster() : told.plain();
+    }
+
+    /** The master first. */
+    List<Member> members() {
+        int self = node.cluster().nodeId();
+        int leader = node.status().get().leader();
+        int master = elsewhere(leader) == null ? self : leader;
+        List<Member> members = new ArrayList<>();
+        names.forEach((id, name) -> {
+            HostPort address = id == self ? ownAddress : elsewhere(id);
+            if (address != null) {
+                members.add(id == master ? 0 : members.size(), new Member(name, address, id == master, id == self));
+            }
+        });
+        return members;
+    }
+
+    /** Grows with every election. */
+    long epoch() {
+        return node.status().get().term() + 1;
+    }
+}

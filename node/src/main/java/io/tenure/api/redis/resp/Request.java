@@ -1,0 +1,106 @@
+package io.tenure.api.redis.resp;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** One command as it was sent: its name at place 0, then its arguments. */
+public final class Request {
+    /** The memory of a word's array, and its share of the steps that are made of it. */
+    static final int WORD_OVERHEAD_BYTES = 96;
+
+    private static final int SHOWN_BYTES_MAX = 128;
+    private static final int INTEGER_BYTES_MAX = 20;
+
+    private final byte[][] words;
+    private final String refusal;
+
+    public Request(byte[][] words) {
+        this.words = words;
+        refusal = null;
+    }
+
+    /** One that was too large, and has been passed over. */
+    Request(byte[] name, String refusal) {
+        words = new byte[][] {name};
+        this.refusal = refusal;
+    }
+
+    /** Why it was passed over; null if it was not. */
+    public String refusal() {
+        return refusal;
+    }
+
+    public int count() {
+        return words.length;
+    }
+
+    /** Not a copy. */
+    public byte[] array(int place) {
+        return words[place];
+    }
+
+    public ByteString bytes(int place) {
+        return UnsafeByteOperations.unsafeWrap(words[place]);
+    }
+
+    /** A view of all words from this position on. */
+    public List<ByteString> from(int first) {
+        return new AbstractList<>() {
+            @Override
+            public ByteString get(int index) {
+                return bytes(first + index);
+            }
+
+            @Override
+            public int size() {
+                return words.length - first;
+            }
+        };
+    }
+
+    /** Whether there is nothing from this position on, or only SYNC or ASYNC. */
+    public boolean endsWithFlushMode(int place) {
+        return count() == place
+                || (count() == place + 1 && Set.of("sync", "async").contains(word(place)));
+    }
+
+    /** Its beginning, for a message. */
+    public String shown(int place) {
+        return new String(words[place], 0, Math.min(words[place].length, SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    /** A name or an option, in small letters. */
+    public String word(int place) {
+        return shown(place).toLowerCase(Locale.ROOT);
+    }
+
+    /** A number of 64 bits, written the one way that Redis takes. */
+    public long integer(int place) {
+        return parseInteger(bytes(place)).orElseThrow(() -> new CommandException(CommandException.NO_INTEGER));
+    }
+
+    public static OptionalLong parseInteger(ByteString digits) {
+        String text = digits.size() > INTEGER_BYTES_MAX ? "" : digits.toStringUtf8();
+        try {
+            long number = Long.parseLong(text);
+            return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();
+        } catch (NumberFormatException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** What it takes of memory, roughly. */
+    public long heldBytes() {
+        long bytes = 0;
+        for (byte[] word : words) {
+            bytes += word.length + WORD_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,174 @@
+package io.tenure.cluster;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * The data folder and the life that each peer has shown last. A member that comes back with another folder, or an older copy of
+ * its own, has forgotten votes and promises that it gave, and must not speak as if it had not (docs/internals/lease.md, 7.2): it is let
+ * in only if it knows that it has forgotten. Confined to the network thread.
+ */
+public final class KnownPeers {
+    private static final String WAY_OUT =
+            "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
+                    + " that node and check that its disk is mounted. If its own data directory is"
+                    + " gone, run \"tenure rejoin --conf FILE\" there. Then start it again";
+
+    private static final String OLD_COPY = " its data directory was restored from an old copy, so " + WAY_OUT;
+
+    private final SortedMap<Integer, KnownPeer> known = new TreeMap<>();
+    /** Those that knew, when they connected last, that they have forgotten. */
+    private final Set<Integer> rejoining = new HashSet<>();
+
+    private final MemberFormats formats;
+    private final Consumer<List<KnownPeer>> changed;
+    private final Supplier<List<KnownPeer>> noted;
+    private final List<IntConsumer> shutOut = new ArrayList<>();
+
+    /** Counts what was learnt; by peer, the number at which something was learnt of it last. */
+    private int revision;
+
+    private final Map<Integer, Integer> revisions = new HashMap<>();
+
+    /** Goes on with what is known, and holds what it learns for noted at once. */
+    public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax) {
+        this.formats = new MemberFormats(formatMax, Map.of(), () -> {});
+        remembered.forEach(peer -> known.put(peer.id(), peer));
+        this.changed = changed;
+        this.noted = () -> List.copyOf(known.values());
+    }
+
+    /**
+     * Goes on with what is known.
+     *
+     * @param changed takes all that is known, in order of ids, whenever it has changed; to be remembered for the next start
+     * @param noted what the next start will know for sure
+     */
+    public KnownPeers(
+            List<KnownPeer> remembered,
+            Consumer<List<KnownPeer>> changed,
+            Supplier<List<KnownPeer>> noted,
+            MemberFormats formats) {
+        this.formats = formats;
+        remembered.forEach(peer -> known.put(peer.id(), peer));
+        this.changed = changed;
+        this.noted = noted;
+    }
+
+    /** What handshakes tell of formats. */
+    public MemberFormats formats() {
+        return formats;
+    }
+
+    /**
+     * To be noted when a handshake begins. While this process pauses, the hellos of two starts of a peer may come to wait here, and
+     * be read in any order: by this the older one is told from that of an old copy.
+     */
+    public int revision() {
+        return revision;
+    }
+
+    /** Like {@link #admit(KnownPeer, boolean, int)}, for a peer that has said who it is just now. */
+    public String admit(KnownPeer peer, boolean isRejoining) {
+        return admit(peer, isRejoining, revision);
+    }
+
+    /**
+     * Why the peer must be refused, or null, in which case this is remembered.
+     *
+     * @param isRejoining whether it says that it has forgotten everything
+     * @param revisionBefore {@link #revision()} when the handshake began
+     */
+    public String admit(KnownPeer peer, boolean isRejoining, int revisionBefore) {
+        if (peer.incarnation() == 0) {
+            return null; // It has lost its metadata, and only asks what others have: what is known of its folder may
+            // come back.
+        }
+        KnownPeer before = known.get(peer.id());
+        boolean sameFolder = before != null && before.incarnation() == peer.incarnation();
+        boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
+        if (isLate && (!sameFolder || isOlder(peer, before))) {
+            // Whoever is alive says hello again.
+            return "node " + peer.id() + " may have restarted since it sent this handshake";
+        }
+        if (before != null && !sameFolder && !isRejoining) {
+            return "node " + peer.id() + " connected with a different data directory than before (incarnation "
+                    + Long.toHexString(peer.incarnation()) + ", previously " + Long.toHexString(before.incarnation())
+                    + "), so " + WAY_OUT;
+        }
+        if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
+            return "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY;
+        }
+        if (sameFolder && isOlder(peer, before)) {
+            // For good: once it has started often enough, its count would tell nothing any more.
+            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
+            return "node " + peer.id() + " connected with boot count " + Long.toUnsignedString(peer.bootCount())
+                    + ", but had already reached " + Long.toUnsignedString(before.bootCount()) + ":" + OLD_COPY;
+        }
+        if (isRejoining) {
+            rejoining.add(peer.id());
+        } else {
+            rejoining.remove(peer.id());
+        }
+        if (!sameFolder || peer.bootId() != 0) {
+            remember(peer);
+        }
+        return isWaiting(peer)
+                ? "node " + peer.id()
+                        + " has a new data directory, and will be accepted as soon as this node has recorded that on disk"
+                : null;
+    }
+
+    /**
+     * Whether the peer rejoins, and this node might have forgotten its new folder after a crash. It must not answer it before: it
+     * would refuse it once it has rejoined, and no longer says so.
+     */
+    public boolean isWaiting(KnownPeer peer) {
+        return peer.incarnation() != 0
+                && rejoining.contains(peer.id())
+                && noted.get().stream()
+                        .noneMatch(each -> each.id() == peer.id() && each.incarnation() == peer.incarnation());
+    }
+
+    /** Of one folder and one count there is one start. Who repairs its files has not counted its start yet. */
+    private static boolean isOlder(KnownPeer peer, KnownPeer before) {
+        int order = Long.compareUnsigned(peer.bootCount(), before.bootCount());
+        return order < 0 || (order == 0 && peer.bootId() != 0 && peer.bootId() != before.bootId());
+    }
+
+    /** Is told of every peer that is shut out. */
+    public void onShutOut(IntConsumer listener) {
+        shutOut.add(listener);
+    }
+
+    /**
+     * A peer has lost what it had acknowledged. Unless it knows that, it is not spoken with until it rejoins.
+     *
+     * @return whether it is not spoken with
+     */
+    public boolean shutOut(int peer) {
+        KnownPeer last = known.get(peer);
+        if (last == null || rejoining.contains(peer)) {
+            return false;
+        }
+        remember(new KnownPeer(peer, last.incarnation(), KnownPeer.SHUT_OUT, 0));
+        shutOut.forEach(listener -> listener.accept(peer));
+        return true;
+    }
+
+    private void remember(KnownPeer peer) {
+        if (!peer.equals(known.put(peer.id(), peer))) {
+            revisions.put(peer.id(), ++revision);
+            changed.accept(List.copyOf(known.values()));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.tenure.cluster;
+
+import io.tenure.raft.PeerMessage;
+import io.tenure.stage.Wakeable;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
+/**
+ * Messages of peers on their way to one consumer. Each peer has a bounded ring of its own, and they are emptied in turns: who
+ * sends more than is taken loses messages of its own, and never pushes out a leader's heartbeat. Many producers, one
+ * consumer; nobody waits.
+ */
+public final class PeerInbox {
+    /** Takes a message. */
+    @FunctionalInterface
+    public interface Receiver {
+        /** The peer {@code from} has sent {@code message}. */
+        void receive(int from, PeerMessage message);
+    }
+
+    private final int[] peers;
+    private final List<ManyToOneConcurrentArrayQueue<PeerMessage>> rings;
+    private final Wakeable doorbell;
+
+    /** Makes a ring of {@code countOfEachMax} places, rounded up to a power of two, for each peer; all ring at each offer. */
+    public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable doorbell) {
+        this.peers = peers.stream().mapToInt(Integer::intValue).toArray();
+        this.rings = new ArrayList<>(peers.size());
+        peers.forEach(peer -> rings.add(new ManyToOneConcurrentArrayQueue<>(countOfEachMax)));
+        this.doorbell = doorbell;
+    }
+
+    /** Puts it in and wakes the consumer; false if the ring of who sent it is full. */
+    public boolean offer(int from, PeerMessage message) {
+        if (!ringOf(from).offer(message)) {
+            return false;
+        }
+        doorbell.wake();
+        return true;
+    }
+
+    /** Takes out up to {@code countOfEachMax} messages of each peer, one of each in turn. */
+    public void drain(Receiver receiver, int countOfEachMax) {
+        boolean found = true;
+        for (int round = 0; found && round < countOfEachMax; round++) {
+            found = false;
+            for (int place = 0; place < peers.length; place++) {
+                PeerMessage message = rings.get(place).poll();
+                if (message != null) {
+                    found = true;
+                    receiver.receive(peers[place], message);
+                }
+            }
+        }
+    }
+
+    public boolean isEmpty() {
+        for (int place = 0; place < peers.length; place++) {
+            if (!rings.get(place).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** There are few: to look at each is quicker than a table. */
+    private ManyToOneConcurrentArrayQueue<PeerMessage> ringOf(int peer) {
+        for (int place = 0; place < peers.length; place++) {
+            if (peers[place] == peer) {
+                return rings.get(place);
+            }
+        }
+        throw new IllegalArgumentException("node " + peer + " is not a peer");
+    }
+}

@@ -1,0 +1,24 @@
+package io.tenure.cluster;
+
+import io.tenure.raft.PeerMessage;
+
+/** The way to the peers. Used by the raft agent's thread only, but for {@link #refusal}. */
+public interface PeerSender {
+    /**
+     * Hands over a message; never waits. The message may be lost, as Raft allows.
+     *
+     * @return false if there is no connection, or its queue is full and the message was dropped
+     */
+    boolean send(int peer, PeerMessage message);
+
+    /** The peer has lost what it had acknowledged: it is not spoken with any more, until it comes to rejoin. */
+    void shutOut(int peer);
+
+    /** Lets go what was handed over since the last call: one flush a turn and peer. */
+    void flush();
+
+    /** Why a peer does not let this node in, for who operates it; empty if all do that can be reached. Any thread. */
+    default String refusal() {
+        return "";
+    }
+}

@@ -1,0 +1,37 @@
+package io.tenure.cluster;
+
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.HelloReply;
+import java.util.regex.Pattern;
+
+/**
+ * Where a member takes Redis clients that others send to it. Told in the handshake of peers, so it is never a listener that is off.
+ *
+ * @param plain null if there is none
+ * @param cluster null if there is none
+ */
+public record RedisAddresses(HostPort plain, HostPort cluster) {
+    /** Of a member without such listeners, or of an older release. */
+    public static final RedisAddresses NONE = new RedisAddresses(null, null);
+
+    private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
+
+    public static RedisAddresses of(HelloReply reply) {
+        return new RedisAddresses(parse(reply.getRedisAddress()), parse(reply.getRedisClusterAddress()));
+    }
+
+    private static HostPort parse(String told) {
+        try {
+            return ADDRESS.matcher(told).matches() ? HostPort.parse(told) : null;
+        } catch (IllegalArgumentException e) {
+            return null; // No reason to refuse a peer: this node forwards instead.
+        }
+    }
+
+    public HelloReply addTo(HelloReply reply) {
+        return reply.toBuilder()
+                .setRedisAddress(plain == null ? "" : plain.toString())
+                .setRedisClusterAddress(cluster == null ? "" : cluster.toString())
+                .build();
+    }
+}

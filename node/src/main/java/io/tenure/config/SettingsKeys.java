@@ -1,0 +1,145 @@
+package io.tenure.config;
+
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The names of all settings, and what to say of a name that is none. */
+public final class SettingsKeys {
+    static final List<String> TOP = List.of(
+            "nodeId",
+            "clusterId",
+            "members",
+            "bindAddress",
+            "dataDir",
+            "profile",
+            "heartbeatMillis",
+            "leaseMillis",
+            "electionTimeoutMillis",
+            "adaptiveTiming",
+            "strictLease",
+            "clockDriftMax",
+            "formatMax",
+            "threading",
+            "limits",
+            "snapshots",
+            "scrub",
+            "placement",
+            "redis",
+            "http",
+            "dump",
+            "logLevel");
+
+    static final List<String> MEMBER = componentsOf(Settings.Member.class);
+
+    static final List<String> RANGE = List.of("min", "max");
+
+    static final List<String> LIMITS = componentsOf(SettingsLimits.class);
+
+    static final List<String> SNAPSHOTS = componentsOf(SettingsSnapshots.class);
+
+    static final List<String> SCRUB = componentsOf(SettingsScrub.class);
+
+    static final List<String> PLACEMENT = componentsOf(SettingsPlacement.class);
+
+    static final List<String> REDIS = componentsOf(SettingsRedis.class);
+    static final List<String> HTTP = componentsOf(SettingsHttp.class);
+    static final List<String> DUMP = componentsOf(Settings.Dump.class);
+
+    private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(
+            "",
+            TOP,
+            "limits.",
+            LIMITS,
+            "dump.",
+            DUMP,
+            "snapshots.",
+            SNAPSHOTS,
+            "scrub.",
+            SCRUB,
+            "placement.",
+            PLACEMENT,
+            "redis.",
+            REDIS,
+            "http.",
+            HTTP,
+            "electionTimeoutMillis.",
+            RANGE));
+
+    /** Names that differ in more letters than this are not alike. */
+    private static final int DISTANCE_MAX = 4;
+
+    private SettingsKeys() {}
+
+    /** The settings of a group are named once, by the record that they are read into. */
+    private static List<String> componentsOf(Class<? extends Record> group) {
+        return Stream.of(group.getRecordComponents())
+                .map(RecordComponent::getName)
+                .toList();
+    }
+
+    /** Every setting by the name that messages give it: with its group, and {@code members[].} for those of a member. */
+    public static List<String> all() {
+        Stream<String> grouped = GROUPS.entrySet().stream()
+                .flatMap(group -> group.getValue().stream().map(key -> group.getKey() + key));
+        Stream<String> ofMember = MEMBER.stream().map(key -> "members[]." + key);
+        return Stream.concat(grouped, ofMember)
+                .filter(key -> !GROUPS.containsKey(key + ".") && !key.equals("members"))
+                .toList();
+    }
+
+    /** What an operator who wrote {@code key} under {@code prefix} should do about it. */
+    static String advice(String prefix, String key, List<String> known) {
+        for (var group : GROUPS.entrySet()) {
+            // Who writes "port" elsewhere more likely means that of peers or clients.
+            if (group.getValue().contains(key) && !key.equals("port")) {
+                return group.getKey().isEmpty()
+                        ? "did you mean " + key + " at the top level?"
+                        : "did you mean " + group.getKey() + key + "?";
+            }
+        }
+        String nearest = nearest(key, known);
+        if (nearest != null) {
+            return "did you mean " + prefix + nearest + "?";
+        }
+        return "allowed: " + String.join(", ", known);
+    }
+
+    /** The known name that is most like {@code key}, or null if none is much like it. */
+    static String nearest(String key, List<String> known) {
+        String small = key.toLowerCase(Locale.ROOT);
+        String nearest = null;
+        int smallest = Math.max(1, Math.min(key.length() / 3, DISTANCE_MAX)) + 1;
+        for (String name : known) {
+            String other = name.toLowerCase(Locale.ROOT);
+            boolean begins = small.length() >= 3 && (other.startsWith(small) || small.startsWith(other));
+            int distance = begins ? 1 : distance(small, other);
+            if (distance < smallest) {
+                nearest = name;
+                smallest = distance;
+            }
+        }
+        return nearest;
+    }
+
+    /** How many letters must be added, taken away or changed (Levenshtein). */
+    private static int distance(String a, String b) {
+        int[] row = new int[b.length() + 1];
+        for (int j = 0; j <= b.length(); j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= a.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= b.length(); j++) {
+                int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(changed, 1 + Math.min(row[j - 1], row[j]));
+            }
+        }
+        return row[b.length()];
+    }
+}

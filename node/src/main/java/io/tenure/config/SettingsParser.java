@@ -1,0 +1,113 @@
+package io.tenure.config;
+
+import io.tenure.config.Settings.Dump;
+import io.tenure.config.Settings.LogLevel;
+import io.tenure.config.Settings.Member;
+import io.tenure.config.Settings.Profile;
+import io.tenure.config.Settings.Threading;
+import io.tenure.config.Settings.Timing;
+import io.tenure.protocol.HostPort;
+import io.tenure.storage.entry.Format;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** From text to {@link Settings}: types and ranges first, then what must fit together. */
+final class SettingsParser {
+    private static final int NODE_ID_MAX = 9999;
+    private static final int MEMBERS_MAX = 31;
+
+    /** Covers the 8.33 % by which chrony may correct a clock by default, and the monotonic clock with it. */
+    private static final double CLOCK_DRIFT_MAX = 0.1;
+
+    private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    private final SettingsSection top;
+
+    SettingsParser(String fileName, String text) {
+        this.top = new SettingsSection(
+                new SettingsSource(fileName), "", SettingsTree.parse(fileName, text), SettingsKeys.TOP);
+    }
+
+    Settings settings() {
+        int nodeId = top.whole("nodeId", 0, NODE_ID_MAX);
+        String clusterId =
+                top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
+        List<Member> members = members(nodeId);
+        String dataDir = SettingsFolder.read(top);
+        Profile profile = top.choice("profile", Profile.LAN);
+        double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
+        SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
+        Timing timing = durations.timing();
+        SettingsPorts ports = new SettingsPorts(
+                members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
+        return new Settings(
+                top.source(),
+                nodeId,
+                clusterId,
+                members,
+                top.host("bindAddress"),
+                dataDir == null ? "assignment" : dataDir,
+                profile,
+                timing,
+                durations.adaptive(),
+                top.bool("strictLease", profile == Profile.ASSIGNMENT),
+                clockDriftMax,
+                top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST),
+                top.choice("threading", Threading.SHARED),
+                SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
+                SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
+                SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
+                SettingsPlacement.read(
+                        top.section("placement", SettingsKeys.PLACEMENT), members, timing.electionTimeoutMaxMillis()),
+                SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
+                SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
+                dump(top.section("dump", SettingsKeys.DUMP)),
+                top.choice("logLevel", LogLevel.INFO));
+    }
+
+    private List<Member> members(int nodeId) {
+        List<Member> members = new ArrayList<>();
+        Map<Integer, String> ids = new HashMap<>();
+        Map<HostPort, String> addresses = new HashMap<>();
+        for (SettingsSection item : top.list("members", MEMBERS_MAX, SettingsKeys.MEMBER)) {
+            Member member = new Member(
+                    item.whole("id", 0, NODE_ID_MAX),
+                    item.address("peer"),
+                    item.address("client"),
+                    item.matching("region", false, SettingsPlacement.REGION, SettingsPlacement.REGION_ALLOWED),
+                    item.whole("priority", 0, 0, SettingsPlacement.PRIORITY_MAX));
+            refuseRepeat(item, "id", member.id(), ids);
+            refuseRepeat(item, "peer", member.peer(), addresses);
+            refuseRepeat(item, "client", member.client(), addresses);
+            members.add(member);
+        }
+        if (!ids.containsKey(nodeId)) {
+            String allowed = members.stream()
+                    .map(member -> Integer.toString(member.id()))
+                    .reduce((a, b) -> a + ", " + b)
+                    .orElseThrow();
+            throw top.refuse("nodeId", Integer.toString(nodeId), "no member has this id", allowed);
+        }
+        members.sort(Comparator.comparingInt(Member::id));
+        return members;
+    }
+
+    private static <T> void refuseRepeat(SettingsSection item, String key, T value, Map<T, String> seen) {
+        String first = seen.putIfAbsent(value, item.path(key));
+        if (first != null) {
+            throw item.refuse(key, value.toString(), "the same as " + first, "one that no other member has");
+        }
+    }
+
+    private static Dump dump(SettingsSection section) {
+        return new Dump(
+                section.bool("enabled", true),
+                section.whole("dumpLinesPerSecond", 2000, 0, 1_000_000),
+                section.bytes("fileBytesMax", 64L << 20, 4L << 10, 16L << 30),
+                section.whole("filesKept", 2, 0, 100));
+    }
+}

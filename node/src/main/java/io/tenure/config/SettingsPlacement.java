@@ -1,0 +1,62 @@
+package io.tenure.config;
+
+import io.tenure.config.Settings.Member;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Where leadership goes by itself (setting {@code placement}, and region and priority of the members).
+ *
+ * @param preferredRegion whose members come before all others, whatever their priority; null if there is none
+ * @param settleMillis for how long a better leader must have been well before leadership moves there
+ * @param byLatency whether leadership also goes where clients would wait clearly less, among members that are equal else
+ */
+public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency) {
+    static final Pattern REGION = Pattern.compile("[A-Za-z0-9._][A-Za-z0-9._-]{0,63}");
+    static final String REGION_ALLOWED = "1..64 letters, digits, dots, dashes, underscores";
+    static final int PRIORITY_MAX = 100;
+
+    private static final int SETTLE_MILLIS = 10_000;
+    private static final int SETTLE_MILLIS_MAX = 3_600_000;
+
+    /** Reads the group; nobody is known to be well for less than an election timeout. */
+    static SettingsPlacement read(SettingsSection section, List<Member> members, int electionTimeoutMaxMillis) {
+        String region = section.matching("preferredRegion", false, REGION, REGION_ALLOWED);
+        List<String> regions = members.stream()
+                .map(Member::region)
+                .filter(each -> each != null)
+                .distinct()
+                .toList();
+        if (region != null && !regions.contains(region)) {
+            throw section.refuse(
+                    "preferredRegion",
+                    region,
+                    "no member is in this region",
+                    regions.isEmpty() ? "the region of a member; none has one" : String.join(", ", regions));
+        }
+        return new SettingsPlacement(
+                region,
+                section.whole(
+                        "settleMillis",
+                        Math.max(SETTLE_MILLIS, electionTimeoutMaxMillis),
+                        electionTimeoutMaxMillis,
+                        SETTLE_MILLIS_MAX),
+                section.bool("byLatency", false));
+    }
+
+    /** How much this member is wanted as leader: the more, the larger. */
+    public int rank(Member member) {
+        boolean preferred = preferredRegion != null && preferredRegion.equals(member.region());
+        return member.priority() + (preferred ? PRIORITY_MAX + 1 : 0);
+    }
+
+    String summary(List<Member> members) {
+        boolean ranked = members.stream().mapToInt(this::rank).distinct().count() > 1;
+        String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
+        if (!ranked && !byLatency) {
+            return "leadership is not moved automatically";
+        }
+        return "leadership returns to a member " + (ranked ? wanted : "") + (ranked && byLatency ? ", " : "")
+                + (byLatency ? "near the clients" : "") + " that has been healthy for " + settleMillis + " ms";
+    }
+}

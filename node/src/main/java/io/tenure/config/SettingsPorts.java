@@ -1,0 +1,35 @@
+package io.tenure.config;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** The ports that a node's settings have named so far, so that none is named twice. */
+final class SettingsPorts {
+    /** In the place of a port that is not named. */
+    static final int OFF = 0;
+
+    private static final int PORT_MAX = 65_535;
+    private static final String LOOPBACK = "127.0.0.1";
+
+    private final Map<Integer, String> named = new HashMap<>();
+
+    SettingsPorts(Settings.Member self) {
+        named.put(self.peer().port(), "this node's port for peers");
+        named.put(self.client().port(), "this node's port for clients");
+    }
+
+    int read(SettingsSection section, String key) {
+        int port = section.whole(key, OFF, 1, PORT_MAX);
+        String other = port == OFF ? null : named.putIfAbsent(port, section.path(key));
+        if (other != null) {
+            throw section.refuse(key, Integer.toString(port), "the same as " + other, "a port of its own");
+        }
+        return port;
+    }
+
+    /** Not the node's own {@code bindAddress}: who opens its port to peers has not thereby opened this one. */
+    static String bindAddress(SettingsSection section) {
+        String host = section.host("bindAddress");
+        return host == null ? LOOPBACK : host;
+    }
+}

@@ -1,0 +1,2 @@
+/** The settings file: parsing, defaults and validation. */
+package io.tenure.config;

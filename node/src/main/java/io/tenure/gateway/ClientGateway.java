@@ -1,0 +1,663 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import io.tenure.cluster.ClusterView;
+import io.tenure.kv.watch.Watcher;
+import io.tenure.kv.watch.Watches;
+import io.tenure.model.CommitTimes;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.WritesDone;
+import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransferRequest;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Output;
+import io.tenure.raft.Role;
+import io.tenure.raft.Timing;
+import io.tenure.stage.Stage;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Operation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
+import org.agrona.DirectBuffer;
+
+/**
+ * Where requests of clients enter a node and answers leave it. Lease reads are answered on the spot; what the core must
+ * decide gets a ticket and goes into the ring; a turn of this stage takes answers to tickets and sends each to whoever
+ * waits for it. Knows nothing of sockets. Nothing waits: what has no room is answered BUSY, and its client is not read
+ * from until there is some. Confined to the network thread.
+ */
+public final class ClientGateway implements Stage {
+    private static final int REPLIES_A_TURN_MAX = 4096;
+
+    /** Of the keys and values of one request that are written to {@code dump.txt}; formatting more would delay heartbeats. */
+    private static final int TOLD_BYTES_MAX = 128 << 10;
+
+    /** Writing to a socket takes about as long as copying so many bytes. */
+    private static final int FLUSH_WORK_BYTES = 8 << 10;
+
+    /** Election timeouts without word of a leader, after which watchers are sent elsewhere. */
+    private static final int CUT_OFF_TIMEOUTS = 3;
+
+    private final GatewaySeams seams;
+    private final ClientRing ring;
+    private final GatewayLimits limits;
+    private final RequestValidator requests;
+    private final LeaseRead leaseRead;
+    private final LocalRead localRead;
+    private final ReadPrefetch readPrefetch;
+    private final ReadPrefetch comparePrefetch;
+    private final RequestListener listener;
+    private final Responses responses;
+    private final Tickets tickets;
+    private final Watches watches;
+    private final ClientOrigins origins;
+    private final GatewayMeter meter = new GatewayMeter();
+    private final FlightRecorder recorder;
+    private final Consumer<CommitTimes> onTimes;
+    private final ArrayDeque<Client> paused = new ArrayDeque<>();
+    private final ArrayDeque<Client> answered = new ArrayDeque<>();
+    private final TurnBudget budget;
+    private final Consumer<Response> onAnswer = this::onAnswer;
+
+    /** Read once for all requests of a read, and for all answers of a turn. */
+    private long nowNanos;
+
+    private boolean isNowKnown;
+
+    /** So many of {@link #answered} are flushed before more replies are taken, so that replies do not pile up in buffers. */
+    private int flushesOwed;
+
+    /** A connected client. Made by {@link #connect}. */
+    public static final class Client {
+        private final ClientConnection connection;
+        private boolean closed;
+        private boolean isPaused;
+        private boolean isAnswered;
+        private long unflushedBytes;
+        private long reads;
+        private long writes;
+        int tickets;
+
+        private Client(ClientConnection connection) {
+            this.connection = connection;
+        }
+    }
+
+    /** Makes the gateway of one node. */
+    public ClientGateway(
+            ClusterView cluster,
+            LeaseRead leaseRead,
+            GatewaySeams seams,
+            GatewayLimits limits,
+            RequestListener listener) {
+        this.seams = seams;
+        this.ring = seams.ring();
+        this.limits = limits;
+        this.requests = new RequestValidator(limits);
+        this.leaseRead = leaseRead;
+        this.localRead = new LocalRead(seams.freshness(), seams.store(), seams.clock(), seams.clockDriftMax());
+        this.readPrefetch = new ReadPrefetch(seams.store());
+        this.comparePrefetch = new ReadPrefetch(seams.store());
+        this.listener = listener;
+        this.budget = new TurnBudget(seams.clock());
+        this.responses = new Responses(cluster, seams, limits.sessionWindow());
+        this.tickets = new Tickets(limits.ticketsMax());
+        this.onTimes = tickets::setTimes;
+        this.watches = new Watches(seams.history(), seams.store(), seams.clock(), this::isCurrent);
+        this.recorder = new FlightRecorder(cluster.clientAddresses().keySet());
+        this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
+    }
+
+    /** A client connected; what it asks comes with the handle returned. */
+    public Client connect(ClientConnection connection) {
+        return new Client(meter.counting(connection));
+    }
+
+    /**
+     * A client is gone: what comes for it is thrown away. What the core has of it may still take effect, and counts as
+     * under way until the core has answered.
+     */
+    public void disconnect(Client client) {
+        if (client.closed) {
+            return;
+        }
+        client.closed = true;
+        if (client.isPaused) {
+            client.isPaused = false;
+            paused.remove(client);
+        }
+    }
+
+    /** A request came in. An answer given on the spot leaves at {@link #onReadComplete}. */
+    public void onRequest(Client client, ClientRequest request) {
+        long id = request.getId();
+        if (client.closed || refuseWrong(client, id, requests.read(request))) {
+            return;
+        }
+        switch (request.getOperationCase()) {
+            case GET -> onGet(client, id, request.getGet(), requests.keyRead());
+            case GET_MANY -> onGetMany(client, request);
+            case SCAN -> onScan(client, request);
+            case WATCH -> onWatch(client, id, request.getWatch());
+            case TRANSACTION -> onTransaction(client, request);
+            case OPEN_SESSION -> onOpenSession(client, id);
+            case TRANSFER -> onTransfer(client, id, request.getTransfer());
+            case STATUS -> onStatus(client, id, request.getStatus());
+            default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
+        }
+    }
+
+    /** As {@link #onRequest(Client, ClientRequest)}, for a plain write, as most of them are. */
+    public void onRequest(Client client, SetFrame set) {
+        if (!client.closed && !refuseWrong(client, set.id(), requests.read(set))) {
+            onWrite(client, set.id(), requests.write());
+        }
+    }
+
+    private boolean refuseWrong(Client client, long id, String wrong) {
+        if (wrong != null) {
+            client.connection.send(responses.invalid(id, wrong));
+        }
+        return wrong != null;
+    }
+
+    /** Is to hear of reads that are about to come in. */
+    public ReadPrefetch readPrefetch() {
+        return readPrefetch;
+    }
+
+    /** What could be read at once has been delivered. */
+    public void onReadComplete(Client client) {
+        comparePrefetch.onEnd();
+        isNowKnown = false;
+        if (!client.closed) {
+            client.connection.flush();
+        }
+    }
+
+    private void onGet(Client client, long id, GetRequest get, byte[] key) {
+        ReadMode mode = get.getMode();
+        Tickets.Shape shape = get.getAnyBytes() ? Tickets.Shape.BYTES : Tickets.Shape.TEXT;
+        if (leads()) {
+            client.reads += RequestValidator.needsLeader(mode) ? 1 : 0;
+            if (listener.takesNext()) {
+                listener.received("GET", get.getKey().toStringUtf8(), null);
+            }
+        }
+        boolean byLease = mode == ReadMode.LEASE || mode == ReadMode.FOLLOWER || mode == ReadMode.BOUNDED;
+        if (byLease && leaseRead.read(key)) {
+            meter.onReadAtOnce(mode);
+            client.connection.send(responses.leaseRead(id, shape, leaseRead));
+            return;
+        }
+        boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
+        long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
+        if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
+            meter.onReadAtOnce(mode);
+            client.connection.send(responses.localRead(id, shape, localRead));
+            return;
+        }
+        long ticket = take(client, id, kindOf(mode));
+        if (ticket != Tickets.NONE) {
+            tickets.setShape(ticket, shape);
+            tickets.setMode(ticket, mode);
+            handOver(client, id, ticket, ring.offerRead(ticket, mode, get.getLeastIndex(), key));
+        }
+    }
+
+    /**
+     * Reads on the spot for a port of this node that speaks another protocol, by the lease, or else of data that are new enough.
+     *
+     * @param leastIndex what older data must hold at least
+     * @param ageMillisMax 0 for a linearizable read
+     * @param found takes the key with its value as {@code KeyValue} has it, or null if it is absent
+     * @return false if that can't be done now: the read must be asked for as a request
+     */
+    public boolean readAtOnce(byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
+        if (leaseRead.read(key)) {
+            found.accept(leaseRead.keyValue());
+        } else if (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax)) {
+            found.accept(localRead.keyValue());
+        } else {
+            return false;
+        }
+        if (leads() && listener.takesNext()) {
+            listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
+        }
+        meter.onReadAtOnce(ageMillisMax == 0 ? ReadMode.LEASE : ReadMode.BOUNDED);
+        meter.onReply(io.tenure.protocol.proto.Outcome.DONE);
+        return true;
+    }
+
+    /** Whether this node's own data can be read, however old they are; not while a snapshot takes their place. */
+    public boolean isReadable() {
+        seams.store().find(new byte[0]);
+        return seams.store().appliedIndex() >= 0;
+    }
+
+    /** What it has counted. */
+    public GatewayMeter meter() {
+        return meter;
+    }
+
+    /** Where the time of slow writes went. */
+    public FlightRecorder recorder() {
+        return recorder;
+    }
+
+    /** The applier reads them, between two batches. */
+    private void onGetMany(Client client, ClientRequest request) {
+        GetManyRequest get = request.getGetMany();
+        if (leads()) {
+            client.reads += RequestValidator.needsLeader(get.getMode()) ? 1 : 0;
+            tellEach(get.getKeysList(), ByteString::size, key -> listener.received("GET", key.toStringUtf8(), null));
+        }
+        long ticket = take(
+                client,
+                request.getId(),
+                get.getMode() == ReadMode.SESSION ? Tickets.Kind.GET_SESSION : Tickets.Kind.GET);
+        if (ticket != Tickets.NONE) {
+            tickets.setShape(ticket, Tickets.Shape.MANY);
+            tickets.setMode(ticket, get.getMode());
+            handOver(client, request.getId(), ticket, ring.offer(ticket, request));
+        }
+    }
+
+    private void onScan(Client client, ClientRequest request) {
+        ScanRequest scan = request.getScan();
+        if (leads()) {
+            client.reads += RequestValidator.needsLeader(scan.getMode()) ? 1 : 0;
+        }
+        // What the applier finds is no older than what is here now.
+        boolean isNewEnough = scan.getMode() == ReadMode.BOUNDED && localRead.isWithin(scan.getStalenessMillisMax());
+        ClientRequest asked = isNewEnough
+                ? request.toBuilder()
+                        .setScan(scan.toBuilder().setMode(ReadMode.SESSION))
+                        .build()
+                : request;
+        long ticket = take(client, request.getId(), kindOf(asked.getScan().getMode()));
+        if (ticket != Tickets.NONE) {
+            tickets.setMode(ticket, scan.getMode());
+            handOver(client, request.getId(), ticket, ring.offer(ticket, asked));
+        }
+    }
+
+    /** Takes no ticket: those who wait for changes must not keep out those who make them. */
+    private void onWatch(Client client, long id, WatchRequest request) {
+        Watcher watcher = new Watcher() {
+            @Override
+            public boolean hasRoom() {
+                return client.closed || client.connection.hasRoom();
+            }
+
+            @Override
+            public void onChanges(long index, WatchReply reply) {
+                send(client, responses.changes(id, index, reply));
+            }
+
+            @Override
+            public void onNotCurrent() {
+                send(client, responses.cannotFollow(id));
+            }
+        };
+        if (!watches.poll(RequestValidator.spanOf(request.getSpan()), request, watcher)) {
+            client.connection.send(
+                    responses.busy(id, watches.size() + " watches are waiting on this node, which is its limit"));
+        }
+    }
+
+    private boolean isCurrent() {
+        Timing timing = responses.status().timing();
+        return timing != null
+                && localRead.isWithin(
+                        CUT_OFF_TIMEOUTS * TimeUnit.NANOSECONDS.toMillis(timing.electionTimeoutMaxNanos()));
+    }
+
+    /** Watches that wait for changes. */
+    public int watchers() {
+        return watches.size();
+    }
+
+    private void onTransaction(Client client, ClientRequest request) {
+        if (leads()) {
+            client.writes++;
+            meter.onTransaction(request.getTransaction());
+            tellEach(request.getTransaction().getStepsList(), KeyStep::getSerializedSize, this::tell);
+        }
+        long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
+        if (ticket != Tickets.NONE) {
+            handOver(client, request.getId(), ticket, ring.offer(ticket, request));
+        }
+    }
+
+    private <T> void tellEach(List<T> parts, ToIntFunction<T> bytesOf, Consumer<T> tell) {
+        long bytes = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            if (bytes > TOLD_BYTES_MAX) {
+                listener.leaveOut(parts.size() - i);
+                return;
+            }
+            if (!listener.takesNext()) {
+                return;
+            }
+            tell.accept(parts.get(i));
+            bytes += Math.min(RequestListener.VALUE_BYTES_MAX, bytesOf.applyAsInt(parts.get(i)));
+        }
+    }
+
+    private void tell(KeyStep step) {
+        String value = switch (step.getKind()) {
+            case SET, APPEND, ADD_DECIMAL ->
+                step.getValue()
+                        .substring(0, Math.min(step.getValue().size(), RequestListener.VALUE_BYTES_MAX))
+                        .toStringUtf8();
+            case ADD -> Long.toString(step.getAmount());
+            default -> null;
+        };
+        listener.received(
+                step.getKind() == StepKind.DELETE
+                        ? Operation.DEL.word()
+                        : step.getKind().name(),
+                step.getKey().toStringUtf8(),
+                value);
+    }
+
+    private static Tickets.Kind kindOf(ReadMode mode) {
+        return switch (mode) {
+            case SESSION -> Tickets.Kind.GET_SESSION;
+            case BOUNDED -> Tickets.Kind.GET_BOUNDED;
+            default -> Tickets.Kind.GET;
+        };
+    }
+
+    private void onWrite(Client client, long id, Write write) {
+        if (leads()) {
+            client.writes++;
+            meter.onSet(write.isCompareAndSet());
+            if (write.isCompareAndSet()) {
+                comparePrefetch.add(write.key());
+            }
+            if (listener.takesNext()) {
+                String value = write.operation().hasValue() ? text(write.value()) : null;
+                listener.received(write.operation().word(), text(write.key()), value);
+            }
+        }
+        long ticket = take(client, id, Tickets.Kind.WRITE);
+        if (ticket != Tickets.NONE) {
+            handOver(client, id, ticket, ring.offerWrite(ticket, write));
+        }
+    }
+
+    private static String text(DirectBuffer utf8) {
+        return utf8.getStringWithoutLengthUtf8(0, Math.min(utf8.capacity(), RequestListener.VALUE_BYTES_MAX));
+    }
+
+    private void onStatus(Client client, long id, StatusRequest request) {
+        if (request.getRoundTripsCount() > 0) {
+            origins.add(seams.clock().nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
+            seams.board().clients().set(origins.groups());
+            client.reads = 0;
+            client.writes = 0;
+        }
+        client.connection.send(responses.nodeStatus(id, request.getSlowWrites() ? recorder.slowest(now()) : List.of()));
+    }
+
+    private void onOpenSession(Client client, long id) {
+        long ticket = take(client, id, Tickets.Kind.OPEN_SESSION);
+        if (ticket != Tickets.NONE) {
+            handOver(client, id, ticket, ring.offerOpenSession(ticket));
+        }
+    }
+
+    /** Not through the ring, where requests wait for the very transfer. */
+    private void onTransfer(Client client, long id, TransferRequest transfer) {
+        long ticket = take(client, id, Tickets.Kind.TRANSFER);
+        if (ticket != Tickets.NONE) {
+            int target = transfer.hasTarget() ? transfer.getTarget() : Input.Transfer.ANY;
+            handOver(client, id, ticket, seams.transfers().test(new Input.Transfer(ticket, target, Long.MAX_VALUE)));
+        }
+    }
+
+    private boolean leads() {
+        return responses.status().role() == Role.LEADER;
+    }
+
+    private long now() {
+        if (!isNowKnown) {
+            nowNanos = seams.clock().nanoTime();
+            isNowKnown = true;
+        }
+        return nowNanos;
+    }
+
+    private long take(Client client, long id, Tickets.Kind kind) {
+        long ticket = tickets.take(client, id, kind, now());
+        if (ticket == Tickets.NONE) {
+            refuseBusy(client, id, "the node has reached its limit of " + limits.ticketsMax() + " requests in flight");
+        }
+        return ticket;
+    }
+
+    private void handOver(Client client, long id, long ticket, boolean offered) {
+        if (!offered) {
+            tickets.release(tickets.find(ticket));
+            refuseBusy(client, id, "the queue of requests is full");
+            return;
+        }
+        seams.coreBell().wake();
+        if (client.tickets >= limits.ticketsPerClientMax()) {
+            pause(client);
+        }
+    }
+
+    private void refuseBusy(Client client, long id, String reason) {
+        client.connection.send(responses.busy(id, reason));
+        pause(client);
+    }
+
+    private void pause(Client client) {
+        if (!client.isPaused) {
+            client.isPaused = true;
+            paused.add(client);
+            client.connection.pauseReading();
+            client.connection.flush();
+        }
+    }
+
+    /** In the order in which they were paused; a client that is resumed may deliver at once, and be paused again. */
+    private void resumePaused() {
+        for (int left = paused.size(); left > 0 && hasRoom() && !paused.isEmpty(); left--) {
+            Client client = paused.poll();
+            if (client.tickets > limits.ticketsPerClientMax() / 2) {
+                paused.add(client);
+            } else {
+                client.isPaused = false;
+                client.connection.resumeReading();
+            }
+        }
+    }
+
+    /** Whether it is worth while to read more; true whenever no ticket is out, so that nobody stays paused for ever. */
+    private boolean hasRoom() {
+        return tickets.used() < limits.ticketsMax() && tickets.used() <= limits.ticketsMax() - limits.ticketsMax() / 8;
+    }
+
+    /** Sends the replies that have come in, with one flush for each client. */
+    @Override
+    public int doWork() {
+        isNowKnown = false;
+        int count = flushesOwed == 0 ? takeReplies() : 0;
+        boolean watchesHaveMore = watches.turn();
+        flushAnswered();
+        if (count > 0) {
+            resumePaused();
+        }
+        isNowKnown = false;
+        return watchesHaveMore || !answered.isEmpty() || !seams.replies().isEmpty() ? 1 : 0;
+    }
+
+    private int takeReplies() {
+        budget.beginTurn();
+        int count = 0;
+        while (count < REPLIES_A_TURN_MAX
+                && !budget.isSpent()
+                && seams.replies().drain(onAnswer, 1) > 0) {
+            count++;
+        }
+        flushesOwed = answered.size();
+        return count;
+    }
+
+    private void flushAnswered() {
+        budget.beginTurn();
+        while (!answered.isEmpty() && !budget.isSpent()) {
+            Client client = answered.remove();
+            flushesOwed = Math.max(0, flushesOwed - 1);
+            client.isAnswered = false;
+            if (!client.closed) {
+                client.connection.flush();
+                budget.spend(FLUSH_WORK_BYTES + client.unflushedBytes);
+            }
+            client.unflushedBytes = 0;
+        }
+    }
+
+    private void onAnswer(Response answer) {
+        seams.commitTimes().drain(onTimes, REPLIES_A_TURN_MAX);
+        if (answer instanceof WritesDone done) {
+            List<Output.Ready> writes = done.writes();
+            for (int i = 0; i < writes.size(); i++) {
+                onWritten(done, writes.get(i));
+            }
+        } else if (answer instanceof Response.Evaluated evaluated) {
+            onJudged(evaluated);
+        } else if (answer instanceof Response.Page page) {
+            send(page.ticket(), slot -> responses.page(tickets.requestId(slot), tickets.kind(slot), page));
+        } else if (answer instanceof Response.Invalid invalid) {
+            send(invalid.ticket(), slot -> responses.invalid(tickets.requestId(slot), invalid.reason()));
+        } else {
+            onReply((Reply) answer);
+        }
+    }
+
+    private void onWritten(WritesDone done, Output.Ready write) {
+        int slot = tickets.find(write.ticket());
+        if (slot >= 0 && tickets.kind(slot) != Tickets.Kind.WRITE) {
+            // A transfer that has succeeded comes with the writes.
+            onReply(new Reply(write.ticket(), Outcome.DONE, done.term(), done.leader(), write.index(), 0, null));
+        } else if (slot >= 0) {
+            Client client = tickets.client(slot);
+            long requestId = tickets.requestId(slot);
+            releaseDone(slot);
+            if (!client.closed) {
+                client.connection.sendWritten(requestId, responses.nodeId(), done.term(), done.leader(), write.index());
+                noteAnswered(client);
+            }
+        }
+    }
+
+    private void onJudged(Response.Evaluated evaluated) {
+        int slot = tickets.find(evaluated.ticket());
+        if (slot < 0) {
+            return;
+        }
+        Client client = tickets.client(slot);
+        long requestId = tickets.requestId(slot);
+        releaseDone(slot);
+        if (!evaluated.verdict().isOneSet()) {
+            send(client, Responses.judged(requestId, responses.nodeId(), evaluated));
+        } else if (!client.closed) {
+            client.connection.sendJudgedSet(requestId, responses.nodeId(), evaluated);
+            noteAnswered(client);
+        }
+    }
+
+    private void releaseDone(int slot) {
+        recorder.onAnswered(tickets.arrivedAtNanos(slot), tickets.times(slot), now());
+        tickets.release(slot);
+    }
+
+    private void onReply(Reply reply) {
+        send(reply.ticket(), slot -> {
+            long requestId = tickets.requestId(slot);
+            Tickets.Kind kind = tickets.kind(slot);
+            boolean tooOld = kind == Tickets.Kind.GET_BOUNDED && reply.outcome() == Outcome.LEADER_SILENT;
+            return tooOld
+                    ? responses.tooOld(requestId, reply, localRead.ageMillisNow())
+                    : responses.of(requestId, kind, tickets.shape(slot), reply);
+        });
+    }
+
+    /** Gives a ticket back, and its client the answer, if that is still there. */
+    private void send(long ticket, IntFunction<ClientReply> answerOfSlot) {
+        int slot = tickets.find(ticket);
+        if (slot < 0) {
+            return;
+        }
+        Client client = tickets.client(slot);
+        ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
+        if (answer != null && tickets.mode(slot) != null && client.connection.isCongested()) {
+            // The client can repeat a read. More results would soon have its connection closed, with its writes in
+            // flight.
+            answer = responses.busy(
+                    tickets.requestId(slot), "earlier responses on this connection have not been read yet");
+        }
+        if (answer != null) {
+            meter.onAnswered(tickets.kind(slot) == Tickets.Kind.WRITE, tickets.mode(slot), answer.getOutcome());
+        }
+        tickets.release(slot);
+        send(client, answer);
+    }
+
+    private void send(Client client, ClientReply answer) {
+        if (!client.closed) {
+            client.connection.send(answer);
+            client.unflushedBytes += answer.getSerializedSize();
+            budget.spend(
+                    TurnBudget.ITEM_BYTES + answer.getSerializedSize() + (long) TurnBudget.ITEM_BYTES * keysOf(answer));
+            noteAnswered(client);
+        }
+    }
+
+    private static int keysOf(ClientReply answer) {
+        return answer.getVersionsCount()
+                + answer.getScan().getKeysCount()
+                + answer.getTransaction().getStepsCount();
+    }
+
+    private void noteAnswered(Client client) {
+        if (!client.isAnswered) {
+            client.isAnswered = true;
+            answered.add(client);
+        }
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        return watches.wakeAtNanos();
+    }
+
+    @Override
+    public String roleName() {
+        return "gateway";
+    }
+}

@@ -1,0 +1,253 @@
+package io.tenure.gateway;
+
+import io.tenure.model.ByteStrings;
+import io.tenure.model.Query;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.storage.entry.Operation;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+/**
+ * Client requests from the network threads to the raft agent: an Agrona ring buffer, bounded in bytes. A full ring is
+ * the signal for BUSY. Many producers, one consumer.
+ */
+public final class ClientRing {
+    private static final int OPEN_SESSION = 1;
+
+    /** Keeps the place of a request that waits in {@link #parsed}. */
+    private static final int PARSED = 2;
+
+    /** What a key takes of memory in a parsed request, beside its bytes. */
+    private static final int PARSED_KEY_BYTES = 128;
+    /** A read has this type and the number of its mode on the wire, a write the other and the place of its operation. */
+    private static final int READ = 0x100;
+
+    private static final int WRITE = 0x200;
+
+    /** A write, too, as all from {@link #WRITE} on; it has a revision behind the header of the others. */
+    private static final int COMPARE_AND_SET = 0x300;
+
+    private static final int TICKET = 0;
+    private static final int LEAST_INDEX = 8;
+    private static final int READ_HEADER = 8;
+    private static final int READ_HERE_HEADER = 16;
+
+    private static final int SESSION = 8;
+    private static final int BIRTH_INDEX = 16;
+    private static final int NUMBER = 24;
+    private static final int KEY_LENGTH = 32;
+    private static final int WRITE_HEADER = 36;
+    private static final int REVISION = WRITE_HEADER;
+    private static final int COMPARE_AND_SET_HEADER = REVISION + Long.BYTES;
+
+    private static final List<Operation> OPERATIONS = List.of(Operation.values());
+
+    private record Parsed(long ticket, ClientRequest request, long bytes) {}
+
+    private final ManyToOneRingBuffer ring;
+
+    /** Requests of many parts, which are not worth writing out and parsing again; as many bytes of them as the ring has. */
+    private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
+
+    private final AtomicLong parsedBytes = new AtomicLong();
+    /** Taken out last. */
+    private final Write taken = new Write();
+
+    /** What takes the requests out; runs on the consumer's thread. */
+    public interface Handler {
+        /** A write; as it is during the call only. */
+        void onWrite(long ticket, Write write);
+
+        /** A read that was not answered on the spot; {@code leastIndex} as in {@code GetRequest}. */
+        void onRead(long ticket, ReadMode mode, long leastIndex, Query query);
+
+        /** A transaction that is well-formed. */
+        void onTransaction(long ticket, TransactionRequest transaction);
+
+        /** A client wants a session. */
+        void onOpenSession(long ticket);
+
+        /** Asked after each request. If it is false, the other requests stay in the ring. */
+        default boolean takesMore() {
+            return true;
+        }
+    }
+
+    /**
+     * Makes a ring in which a request of {@code requestBytesMax} fits at least eight times.
+     *
+     * @param capacityBytesMin rounded up to a power of two
+     */
+    public ClientRing(int capacityBytesMin, int requestBytesMax) {
+        long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + COMPARE_AND_SET_HEADER + 8));
+        int capacity = BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
+        ring = new ManyToOneRingBuffer(
+                new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
+                        .order(ByteOrder.nativeOrder())));
+    }
+
+    /** Puts a write in; false if the ring is full. */
+    public boolean offerWrite(long ticket, Write write) {
+        int keyLength = write.key().capacity();
+        int valueLength = write.value().capacity();
+        int type = write.isCompareAndSet() ? COMPARE_AND_SET : WRITE + OPERATIONS.indexOf(write.operation());
+        int header = write.isCompareAndSet() ? COMPARE_AND_SET_HEADER : WRITE_HEADER;
+        int at = ring.tryClaim(type, header + keyLength + valueLength);
+        if (at < 0) {
+            return false;
+        }
+        MutableDirectBuffer buffer = ring.buffer();
+        buffer.putLong(at + TICKET, ticket);
+        buffer.putLong(at + SESSION, write.session());
+        buffer.putLong(at + BIRTH_INDEX, write.birthIndex());
+        buffer.putLong(at + NUMBER, write.number());
+        buffer.putInt(at + KEY_LENGTH, keyLength);
+        if (write.isCompareAndSet()) {
+            buffer.putLong(at + REVISION, write.revision());
+        }
+        buffer.putBytes(at + header, write.key(), 0, keyLength);
+        buffer.putBytes(at + header + keyLength, write.value(), 0, valueLength);
+        ring.commit(at);
+        return true;
+    }
+
+    /** Puts a read in; false if the ring is full. */
+    public boolean offerRead(long ticket, ReadMode mode, long leastIndex, byte[] key) {
+        int header = headerOf(mode);
+        int at = ring.tryClaim(READ + mode.getNumber(), header + key.length);
+        if (at < 0) {
+            return false;
+        }
+        ring.buffer().putLong(at + TICKET, ticket);
+        if (header == READ_HERE_HEADER) {
+            ring.buffer().putLong(at + LEAST_INDEX, leastIndex);
+        }
+        ring.buffer().putBytes(at + header, key);
+        ring.commit(at);
+        return true;
+    }
+
+    /** Puts a transaction in, a read of many keys or a scan; false if there is no room. */
+    public boolean offer(long ticket, ClientRequest request) {
+        long keys = request.hasTransaction()
+                ? Transactions.keys(request.getTransaction()).size()
+                : request.getGetMany().getKeysCount();
+        long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
+        int at = parsedBytes.get() < ring.capacity() ? ring.tryClaim(PARSED, Long.BYTES) : -1;
+        if (at < 0) {
+            return false;
+        }
+        parsedBytes.addAndGet(bytes);
+        parsed.add(new Parsed(ticket, request, bytes));
+        ring.commit(at);
+        return true;
+    }
+
+    /** Only who answers from what it has applied needs an index. */
+    private static int headerOf(ReadMode mode) {
+        return RequestValidator.needsLeader(mode) ? READ_HEADER : READ_HERE_HEADER;
+    }
+
+    /** Puts the wish for a session in; false if the ring is full. */
+    public boolean offerOpenSession(long ticket) {
+        int at = ring.tryClaim(OPEN_SESSION, 8);
+        if (at < 0) {
+            return false;
+        }
+        ring.buffer().putLong(at, ticket);
+        ring.commit(at);
+        return true;
+    }
+
+    /** Takes out up to {@code countMax} requests; returns how many. */
+    public int drain(Handler handler, int countMax) {
+        return ring.controlledRead(
+                (type, buffer, at, length) -> {
+                    deliver(handler, type, buffer, at, length);
+                    return handler.takesMore() ? Action.CONTINUE : Action.BREAK;
+                },
+                countMax);
+    }
+
+    /** Whether nothing waits. */
+    public boolean isEmpty() {
+        return ring.size() == 0;
+    }
+
+    private void deliver(Handler handler, int type, DirectBuffer buffer, int at, int length) {
+        long ticket = buffer.getLong(at + TICKET);
+        if (type >= WRITE) {
+            takeWrite(type, buffer, at, length);
+            handler.onWrite(ticket, taken);
+        } else if (type >= READ) {
+            ReadMode mode = ReadMode.forNumber(type - READ);
+            int header = headerOf(mode);
+            long leastIndex = header == READ_HERE_HEADER ? buffer.getLong(at + LEAST_INDEX) : 0;
+            byte[] key = new byte[length - header];
+            buffer.getBytes(at + header, key);
+            handler.onRead(ticket, mode, leastIndex, new Query.Keys(List.of(key)));
+        } else if (type == PARSED) {
+            deliver(handler, parsed.remove());
+        } else {
+            handler.onOpenSession(ticket);
+        }
+    }
+
+    private void takeWrite(int type, DirectBuffer buffer, int at, int length) {
+        boolean isCompareAndSet = type == COMPARE_AND_SET;
+        taken.begin(
+                isCompareAndSet ? Operation.SET : OPERATIONS.get(type - WRITE),
+                buffer.getLong(at + SESSION),
+                buffer.getLong(at + BIRTH_INDEX),
+                buffer.getLong(at + NUMBER));
+        if (isCompareAndSet) {
+            taken.onlyAt(buffer.getLong(at + REVISION));
+        }
+        int keyAt = at + (isCompareAndSet ? COMPARE_AND_SET_HEADER : WRITE_HEADER);
+        int valueAt = keyAt + buffer.getInt(at + KEY_LENGTH);
+        taken.key().wrap(buffer, keyAt, valueAt - keyAt);
+        taken.value().wrap(buffer, valueAt, at + length - valueAt);
+    }
+
+    private void deliver(Handler handler, Parsed next) {
+        parsedBytes.addAndGet(-next.bytes);
+        if (next.request.hasTransaction()) {
+            handler.onTransaction(next.ticket, next.request.getTransaction());
+        } else if (next.request.hasScan()) {
+            ScanRequest scan = next.request.getScan();
+            handler.onRead(
+                    next.ticket,
+                    scan.getMode(),
+                    scan.getLeastIndex(),
+                    new Query.Scan(
+                            RequestValidator.spanOf(scan.getSpan()),
+                            scan.getLimit(),
+                            scan.getReverse(),
+                            scan.getKeysOnly()));
+        } else {
+            GetManyRequest get = next.request.getGetMany();
+            handler.onRead(
+                    next.ticket,
+                    get.getMode(),
+                    get.getLeastIndex(),
+                    new Query.Keys(
+                            get.getKeysList().stream().map(ByteStrings::of).toList()));
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.tenure.gateway;
+
+import io.tenure.model.CommitTimes;
+import io.tenure.protocol.proto.SlowWrite;
+import io.tenure.stage.LatencyHistogram;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Where the time of slow writes went, from the reading of a request to its answer. Of writes that are committed together it sees the
+ * oldest. It keeps the slowest of each second, and sums up the slowest hundredth. The gateway's thread records and asks for
+ * {@link #slowest}; any may read the sums, and sees them as they were a moment ago.
+ */
+public final class FlightRecorder {
+    /** Seconds with writes of which one is kept. */
+    static final int SECONDS_MAX = 600;
+
+    static final int TOLD_MAX = 20;
+
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+    /** The bound of the slowest hundredth rises by a slow write as much as it falls by 99 others. */
+    private static final double RISE = 1.1;
+
+    private static final double FALL = Math.pow(RISE, -1.0 / 99);
+
+    private record Flight(long arrivedAtNanos, CommitTimes times, long answeredAtNanos) {
+        long nanos() {
+            return answeredAtNanos - arrivedAtNanos;
+        }
+
+        long queueNanos() {
+            return times.appendedAtNanos() - arrivedAtNanos;
+        }
+
+        long commitNanos() {
+            return times.committedAtNanos() - times.appendedAtNanos();
+        }
+
+        long applyNanos() {
+            return answeredAtNanos - times.committedAtNanos();
+        }
+    }
+
+    private final int[] members;
+    private final LatencyHistogram writes = new LatencyHistogram();
+    private final ArrayDeque<Flight> slowestBySecond = new ArrayDeque<>();
+    private double slowNanos = 1_000_000;
+
+    // Of the slowest hundredth.
+    private final long[] closedBy;
+    private long queueNanos;
+    private long commitNanos;
+    private long applyNanos;
+    private long ownForceNanos;
+
+    FlightRecorder(Collection<Integer> members) {
+        this.members = members.stream().mapToInt(Integer::intValue).sorted().toArray();
+        closedBy = new long[members.size()];
+    }
+
+    /** A write is answered as done; {@code times} is null unless the core has timed this one. */
+    void onAnswered(long arrivedAtNanos, CommitTimes times, long now) {
+        writes.add(now - arrivedAtNanos);
+        // A resend, or a condition that did not hold, has waited for entries of others.
+        if (times != null && times.appendedAtNanos() - arrivedAtNanos >= 0) {
+            Flight flight = new Flight(arrivedAtNanos, times, now);
+            keep(flight);
+            sumUp(flight);
+        }
+    }
+
+    private void keep(Flight flight) {
+        Flight last = slowestBySecond.peekLast();
+        if (last != null && second(last) == second(flight)) {
+            if (flight.nanos() <= last.nanos()) {
+                return;
+            }
+            slowestBySecond.removeLast();
+        } else if (slowestBySecond.size() == SECONDS_MAX) {
+            slowestBySecond.removeFirst();
+        }
+        slowestBySecond.add(flight);
+    }
+
+    private static long second(Flight flight) {
+        return Math.floorDiv(flight.answeredAtNanos, NANOS_PER_SECOND);
+    }
+
+    private void sumUp(Flight flight) {
+        boolean isSlow = flight.nanos() > slowNanos;
+        slowNanos = Math.max(1, slowNanos * (isSlow ? RISE : FALL));
+        if (isSlow) {
+            long forceNanos = flight.times.ownForceNanos();
+            closedBy[Arrays.binarySearch(members, flight.times.closedBy())]++;
+            queueNanos += flight.queueNanos();
+            commitNanos += flight.commitNanos();
+            applyNanos += flight.applyNanos();
+            ownForceNanos += forceNanos == CommitTimes.NOT_FORCED ? flight.commitNanos() : forceNanos;
+        }
+    }
+
+    /** Of those that are kept, the slowest first. */
+    List<SlowWrite> slowest(long now) {
+        return slowestBySecond.stream()
+                .sorted(Comparator.comparingLong(Flight::nanos).reversed())
+                .limit(TOLD_MAX)
+                .map(flight -> tell(flight, now))
+                .toList();
+    }
+
+    private static SlowWrite tell(Flight flight, long now) {
+        SlowWrite.Builder told = SlowWrite.newBuilder()
+                .setAgeMillis(TimeUnit.NANOSECONDS.toMillis(now - flight.answeredAtNanos))
+                .setIndex(flight.times.index())
+                .setQueueMicros(TimeUnit.NANOSECONDS.toMicros(flight.queueNanos()))
+                .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(flight.commitNanos()))
+                .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(flight.applyNanos()))
+                .setClosedBy(flight.times.closedBy());
+        if (flight.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
+            told.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(flight.times.ownForceNanos()));
+        }
+        return told.build();
+    }
+
+    /** Of all writes that were done. */
+    public LatencyHistogram writes() {
+        return writes;
+    }
+
+    /** Slow writes whose majority that member completed. */
+    public long closedBy(int member) {
+        return closedBy[Arrays.binarySearch(members, member)];
+    }
+
+    /** What slow writes took until the core had appended them. */
+    public long queueNanos() {
+        return queueNanos;
+    }
+
+    /** What they took from then until they were committed. */
+    public long commitNanos() {
+        return commitNanos;
+    }
+
+    /** What they took from then until they were answered. */
+    public long applyNanos() {
+        return applyNanos;
+    }
+
+    /** For how much of {@link #commitNanos} this node's own disk did not have them. */
+    public long ownForceNanos() {
+        return ownForceNanos;
+    }
+}

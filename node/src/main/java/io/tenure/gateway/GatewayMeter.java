@@ -1,0 +1,165 @@
+package io.tenure.gateway;
+
+import io.tenure.model.Response;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.transport.Traffic;
+
+/** What a {@link ClientGateway} has counted since its start. Its thread counts; any may read, and sees counts that are a moment old. */
+public final class GatewayMeter {
+    /** How a read has ended. */
+    public enum ReadEnd {
+        /** On the network thread: by the lease, or of data that were new enough. */
+        AT_ONCE,
+        /** By the applier, once the core had confirmed it. */
+        CONFIRMED,
+        REFUSED
+    }
+
+    private final long[] replies = new long[Outcome.values().length];
+    private final long[][] reads = new long[ReadMode.values().length][ReadEnd.values().length];
+    private final Traffic traffic = new Traffic();
+    private long sets;
+    private long deletes;
+    private long transactions;
+    private long failedWrites;
+    private long watchResyncs;
+
+    GatewayMeter() {}
+
+    void onSet(boolean isCompareAndSet) {
+        sets++;
+        transactions += isCompareAndSet ? 1 : 0;
+    }
+
+    void onTransaction(TransactionRequest transaction) {
+        transactions++;
+        for (int i = 0; i < transaction.getStepsCount(); i++) {
+            StepKind kind = transaction.getSteps(i).getKind();
+            deletes += kind == StepKind.DELETE ? 1 : 0;
+            sets += kind == StepKind.DELETE || kind == StepKind.GET || kind == StepKind.EXPIRE ? 0 : 1;
+        }
+    }
+
+    void onReadAtOnce(ReadMode mode) {
+        reads[mode.getNumber()][place(ReadEnd.AT_ONCE)]++;
+    }
+
+    /** Of a request that had a ticket; {@code mode} is null unless it is a read. */
+    void onAnswered(boolean isWrite, ReadMode mode, Outcome outcome) {
+        if (mode != null) {
+            reads[mode.getNumber()][place(outcome == Outcome.DONE ? ReadEnd.CONFIRMED : ReadEnd.REFUSED)]++;
+        }
+        // To be sent on to the leader is how clients find it.
+        failedWrites += isWrite && outcome != Outcome.DONE && outcome != Outcome.NOT_LEADER ? 1 : 0;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // A place in an array of this class.
+    private static int place(ReadEnd end) {
+        return end.ordinal();
+    }
+
+    void onReply(Outcome outcome) {
+        replies[outcome.getNumber()]++;
+    }
+
+    /** The same connection, whose answers are counted. */
+    ClientConnection counting(ClientConnection connection) {
+        return new Counting(connection);
+    }
+
+    /** Answers with this outcome. */
+    public long replies(Outcome outcome) {
+        return replies[outcome.getNumber()];
+    }
+
+    /** Reads and pages of scans. */
+    public long reads(ReadMode mode, ReadEnd end) {
+        return reads[mode.getNumber()][place(end)];
+    }
+
+    /** Plain writes, and steps that make a value, that came while the node led. */
+    public long sets() {
+        return sets;
+    }
+
+    /** Steps that delete, likewise. */
+    public long deletes() {
+        return deletes;
+    }
+
+    /** All writes but plain ones, likewise. */
+    public long transactions() {
+        return transactions;
+    }
+
+    /** Writes that the core has refused as leader, or whose outcome it could not tell. */
+    public long failedWrites() {
+        return failedWrites;
+    }
+
+    /** Watchers who were told that the log does not reach back to their place. */
+    public long watchResyncs() {
+        return watchResyncs;
+    }
+
+    /** Of the ports on the gateway's thread. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    private final class Counting implements ClientConnection {
+        private final ClientConnection connection;
+
+        Counting(ClientConnection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void send(ClientReply reply) {
+            onReply(reply.getOutcome());
+            watchResyncs += reply.getWatch().getCompacted() ? 1 : 0;
+            connection.send(reply);
+        }
+
+        @Override
+        public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
+            onReply(Outcome.DONE);
+            connection.sendWritten(requestId, nodeId, term, leaderId, index);
+        }
+
+        @Override
+        public void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
+            onReply(Outcome.DONE);
+            connection.sendJudgedSet(requestId, nodeId, evaluated);
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return connection.hasRoom();
+        }
+
+        @Override
+        public boolean isCongested() {
+            return connection.isCongested();
+        }
+
+        @Override
+        public void flush() {
+            connection.flush();
+        }
+
+        @Override
+        public void pauseReading() {
+            connection.pauseReading();
+        }
+
+        @Override
+        public void resumeReading() {
+            connection.resumeReading();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.tenure.gateway;
+
+import io.tenure.model.Placement;
+import io.tenure.protocol.proto.Outlook;
+import io.tenure.protocol.proto.Waits;
+
+/** What clients are told of the members as leaders. */
+final class PlacementCodec {
+    private static final long NANOS_PER_MICRO = 1000;
+
+    private PlacementCodec() {}
+
+    static io.tenure.protocol.proto.Placement encode(Placement placement) {
+        io.tenure.protocol.proto.Placement.Builder told = io.tenure.protocol.proto.Placement.newBuilder()
+                .setReads(placement.reads())
+                .setWrites(placement.writes());
+        for (Placement.Outlook each : placement.outlooks()) {
+            Outlook.Builder outlook = Outlook.newBuilder()
+                    .setNodeId(each.node())
+                    .setRegion(each.region() == null ? "" : each.region())
+                    .setRank(each.rank())
+                    .setFit(each.isFit());
+            if (each.waits() != null) {
+                outlook.setWaits(encode(each.waits()));
+            }
+            told.addOutlooks(outlook);
+        }
+        return told.build();
+    }
+
+    private static Waits encode(Placement.Waits waits) {
+        return Waits.newBuilder()
+                .setReadMeanMicros(waits.readMeanNanos() / NANOS_PER_MICRO)
+                .setReadP99Micros(waits.readP99Nanos() / NANOS_PER_MICRO)
+                .setWriteMeanMicros(waits.writeMeanNanos() / NANOS_PER_MICRO)
+                .setWriteP99Micros(waits.writeP99Nanos() / NANOS_PER_MICRO)
+                .build();
+    }
+}

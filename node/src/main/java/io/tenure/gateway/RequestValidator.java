@@ -1,0 +1,215 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import io.tenure.model.ByteStrings;
+import io.tenure.model.KeyInterval;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetManyRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.storage.entry.Operation;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads what clients ask, one request after the other, and says what is wrong with it, in a sentence for the client with the limit in
+ * it. A request
+ * declares here which key it reads or writes, a transaction by {@link Transactions#keys}, so that whoever decides by keys what may be done,
+ * or where, need not know the kinds. One thread.
+ */
+final class RequestValidator {
+    private final GatewayLimits limits;
+    private final Write reused = new Write();
+    private Write write;
+    private byte[] keyRead;
+
+    RequestValidator(GatewayLimits limits) {
+        this.limits = limits;
+    }
+
+    /** Reads a request; returns what is wrong with it, null if nothing is. */
+    String read(ClientRequest request) {
+        keyRead = null;
+        write = null;
+        return switch (request.getOperationCase()) {
+            case SET -> {
+                SetRequest set = request.getSet();
+                begin(Operation.SET, set.getSession(), set.getBirthIndex(), set.getNumber());
+                yield writes(set.getKey(), set.getValue());
+            }
+            case GET -> reads(request.getGet());
+            case TRANSACTION -> wrongWith(request.getTransaction());
+            case GET_MANY -> wrongWith(request.getGetMany());
+            case SCAN -> wrongWith(request.getScan());
+            case WATCH -> wrongWith(request.getWatch());
+            case STATUS -> wrongWith(request.getStatus());
+            case OPEN_SESSION, TRANSFER -> null;
+            case OPERATION_NOT_SET ->
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer or status";
+        };
+    }
+
+    /** Reads a write in ASCII; as {@link #read(ClientRequest)}. */
+    String read(SetFrame set) {
+        keyRead = null;
+        begin(Operation.SET, set.session(), set.birthIndex(), set.number());
+        write.onlyAt(set.revision());
+        write.key().wrap(set.bytes(), 0, set.keyLength());
+        write.value().wrap(set.bytes(), set.keyLength(), set.valueLength());
+        return wrongWithWrite();
+    }
+
+    /** The write that the request asks for, and so the key that it changes; null if it changes none. */
+    Write write() {
+        return write;
+    }
+
+    /** The key that the request reads; null if it reads none. */
+    byte[] keyRead() {
+        return keyRead;
+    }
+
+    private void begin(Operation operation, long session, long birthIndex, long number) {
+        write = reused;
+        write.begin(operation, session, birthIndex, number);
+    }
+
+    private String writes(ByteString key, ByteString value) {
+        wrap(write.key(), key);
+        wrap(write.value(), value);
+        String wrong = wrongWithWrite();
+        wrong = wrong == null ? notText("key", key) : wrong;
+        return wrong == null ? notText("value", value) : wrong;
+    }
+
+    private static void wrap(UnsafeBuffer buffer, ByteString text) {
+        ByteStrings bytes = ByteStrings.in(text);
+        buffer.wrap(bytes.array(), bytes.offset(), text.size());
+    }
+
+    private String reads(GetRequest get) {
+        keyRead = ByteStrings.of(get.getKey());
+        // What was written when longer keys were allowed stays readable.
+        String wrong = Limits.tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
+        wrong = wrong == null && !get.getAnyBytes() ? notText("key", get.getKey()) : wrong;
+        return wrong == null ? wrongWithMode(get) : wrong;
+    }
+
+    private String wrongWithWrite() {
+        String wrong = Limits.tooLong("key", write.key().capacity(), limits.keyBytesMax());
+        wrong = wrong == null ? Limits.tooLong("value", write.value().capacity(), limits.valueBytesMax()) : wrong;
+        return wrong == null ? wrongWithName(write.session(), write.birthIndex(), write.number()) : wrong;
+    }
+
+    private String wrongWith(TransactionRequest transaction) {
+        String wrong = Transactions.wrongWith(transaction, limits.keyBytesMax(), limits.valueBytesMax());
+        return wrong == null
+                ? wrongWithName(transaction.getSession(), transaction.getBirthIndex(), transaction.getNumber())
+                : wrong;
+    }
+
+    private static String wrongWith(GetManyRequest get) {
+        if (get.getKeysCount() > Limits.KEYS_A_REQUEST_MAX) {
+            return "a read of " + get.getKeysCount() + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        }
+        String wrong = Limits.tooLong(
+                "key",
+                get.getKeysList().stream().mapToInt(ByteString::size).max().orElse(0),
+                Limits.KEY_BYTES_MAX);
+        return wrong == null
+                ? wrongWithMode(GetRequest.newBuilder()
+                        .setModeValue(get.getModeValue())
+                        .setLeastIndex(get.getLeastIndex())
+                        .setStalenessMillisMax(1)
+                        .build())
+                : wrong;
+    }
+
+    private static String wrongWith(ScanRequest scan) {
+        if (Integer.compareUnsigned(scan.getLimit(), Limits.KEYS_A_REQUEST_MAX) > 0) {
+            return "a page of " + Integer.toUnsignedString(scan.getLimit()) + " keys; at most "
+                    + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        }
+        String wrong = wrongWith(scan.getSpan());
+        return wrong == null
+                ? wrongWithMode(GetRequest.newBuilder()
+                        .setModeValue(scan.getModeValue())
+                        .setLeastIndex(scan.getLeastIndex())
+                        .setStalenessMillisMax(scan.getStalenessMillisMax())
+                        .build())
+                : wrong;
+    }
+
+    private static String wrongWith(WatchRequest watch) {
+        if (watch.getAfterIndex() < 0 || watch.getAfterIndex() == Long.MAX_VALUE) {
+            return "after_index " + watch.getAfterIndex() + " is not a valid log index";
+        }
+        if (watch.getUntilIndex() != 0 && watch.getUntilIndex() <= watch.getAfterIndex()) {
+            return "until_index " + watch.getUntilIndex() + " is not above after_index " + watch.getAfterIndex();
+        }
+        if (watch.getWaitMillis() < 1 || watch.getWaitMillis() > Limits.WATCH_WAIT_MILLIS_MAX) {
+            return "wait_millis " + Integer.toUnsignedString(watch.getWaitMillis()) + " is not in 1.."
+                    + Limits.WATCH_WAIT_MILLIS_MAX;
+        }
+        return wrongWith(watch.getSpan());
+    }
+
+    private static String wrongWith(KeySpan span) {
+        return Limits.tooLong(
+                "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);
+    }
+
+    /** The keys that a scan or a watch reads. */
+    static KeyInterval spanOf(KeySpan span) {
+        return new KeyInterval(ByteStrings.of(span.getStart()), span.hasEnd() ? ByteStrings.of(span.getEnd()) : null);
+    }
+
+    private static String wrongWithName(long session, long birthIndex, long number) {
+        if (session == 0) {
+            return "a write needs a session; open one first";
+        }
+        if (number < 1) {
+            return "number " + Long.toUnsignedString(number) + " is not in 1.." + Long.MAX_VALUE;
+        }
+        return birthIndex < 0 ? "birth_index " + birthIndex + " is negative" : null;
+    }
+
+    private static String notText(String what, ByteString text) {
+        return text.isValidUtf8() ? null : "the " + what + " is not valid UTF-8";
+    }
+
+    private static String wrongWithMode(GetRequest get) {
+        if (get.getLeastIndex() < 0) {
+            return "least_index " + get.getLeastIndex() + " is negative";
+        }
+        return switch (get.getMode()) {
+            case UNRECOGNIZED ->
+                "read mode " + get.getModeValue()
+                        + " is not known; LEASE is 0, QUORUM is 1, FOLLOWER is 2, SESSION is 3, BOUNDED is 4";
+            case BOUNDED ->
+                get.getStalenessMillisMax() < 1
+                        ? "staleness_millis_max " + get.getStalenessMillisMax() + " is below 1"
+                        : null;
+            default -> null;
+        };
+    }
+
+    private static String wrongWith(StatusRequest status) {
+        return status.getRoundTripsCount() > Limits.ROUND_TRIPS_MAX
+                ? status.getRoundTripsCount() + " round trips; at most " + Limits.ROUND_TRIPS_MAX + " are allowed"
+                : null;
+    }
+
+    /** Whether it matters to the client where the leader is; any node answers the other reads. */
+    static boolean needsLeader(ReadMode mode) {
+        return mode == ReadMode.LEASE || mode == ReadMode.QUORUM;
+    }
+}

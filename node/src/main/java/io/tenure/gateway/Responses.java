@@ -1,0 +1,307 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import io.tenure.cluster.ClusterView;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.NodeStatus;
+import io.tenure.model.Placement;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.StoreReader;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NamedNumber;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.SlowWrite;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Role;
+import io.tenure.raft.Timing;
+import io.tenure.stage.Clock;
+import io.tenure.storage.entry.KeyValue;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Words the answers to clients. */
+final class Responses {
+    private static final NodeStatus BEFORE_FIRST = new NodeStatus(
+            Role.FOLLOWER, -1, Reply.NO_LEADER, false, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** What a client hears of an outcome: its name on the wire, and the reason for a person. */
+    private record Told(Outcome outcome, String reason) {}
+
+    private final ClusterView cluster;
+    private final Supplier<NodeStatus> published;
+    private final Supplier<Placement> placement;
+    private final StoreReader store;
+    private final Clock clock;
+    private final Supplier<String> refusal;
+    private final Map<String, LongSupplier> numbers;
+    private final int sessionWindow;
+
+    Responses(ClusterView cluster, GatewaySeams seams, int sessionWindow) {
+        this.cluster = cluster;
+        this.published = seams.status();
+        this.placement = seams.board().placement()::get;
+        this.store = seams.store();
+        this.clock = seams.clock();
+        this.refusal = seams.refusal();
+        this.numbers = seams.numbers();
+        this.sessionWindow = sessionWindow;
+    }
+
+    /** Who answers. */
+    int nodeId() {
+        return cluster.nodeId();
+    }
+
+    /** The node's status, of a node that does nothing yet before it has published one. */
+    NodeStatus status() {
+        NodeStatus status = published.get();
+        return status == null ? BEFORE_FIRST : status;
+    }
+
+    ClientReply invalid(long requestId, String reason) {
+        return notDone(requestId, Outcome.INVALID, reason);
+    }
+
+    ClientReply busy(long requestId, String reason) {
+        return notDone(requestId, Outcome.BUSY, reason);
+    }
+
+    private ClientReply notDone(long requestId, Outcome outcome, String reason) {
+        return refused(requestId, new Told(outcome, reason), status().term(), status().leader());
+    }
+
+    private ClientReply refused(long requestId, Told told, long term, int leader) {
+        return answer(requestId, told.outcome, term, leader)
+                .setReason(told.reason)
+                .build();
+    }
+
+    ClientReply leaseRead(long requestId, Tickets.Shape shape, LeaseRead read) {
+        ClientReply.Builder reply = answer(requestId, Outcome.DONE, read.term(), cluster.nodeId());
+        return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
+    }
+
+    ClientReply localRead(long requestId, Tickets.Shape shape, LocalRead read) {
+        NodeStatus status = status();
+        ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());
+        return withKeyValue(reply.setIndex(read.index()).setAgeMillis(read.ageMillis()), shape, read.keyValue());
+    }
+
+    /** No leader says that the data are as new as they must be, and by themselves they are not. */
+    ClientReply tooOld(long requestId, Reply reply, long ageMillis) {
+        String age = ageMillis == LocalRead.UNKNOWN_AGE
+                ? " does not know how stale its data is"
+                : " has data that is " + ageMillis + " ms old, which is staler than the read allows";
+        String reason = "node " + cluster.nodeId() + age + ", and no leader has responded to it";
+        return refused(requestId, new Told(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
+    }
+
+    private ClientReply withFound(ClientReply.Builder reply, Tickets.Shape shape, List<byte[]> found) {
+        if (shape != Tickets.Shape.MANY) {
+            return withKeyValue(reply, shape, found.get(0));
+        }
+        found.forEach(keyValue -> reply.addVersions(TxnResultCodec.version(keyValue)));
+        return reply.build();
+    }
+
+    private ClientReply withKeyValue(ClientReply.Builder reply, Tickets.Shape shape, byte[] keyValue) {
+        if (keyValue == null) {
+            return reply.build();
+        }
+        ByteString value = TxnResultCodec.value(keyValue);
+        // Only a key with a revision can hold anything but text.
+        if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !value.isValidUtf8()) {
+            return invalid(
+                    reply.getId(),
+                    "the value of key \"" + OneLine.of(KeyValue.key(keyValue), Limits.REASON_CHARS_MAX)
+                            + "\" is not valid UTF-8; read it as bytes (getBytes, kv get --raw)");
+        }
+        return reply.setFound(true)
+                .setValue(value)
+                .setRevision(KeyValue.revision(keyValue))
+                .build();
+    }
+
+    ClientReply page(long requestId, Tickets.Kind kind, Response.Page page) {
+        return answer(requestId, Outcome.DONE, page.term(), page.leader())
+                .setIndex(page.index())
+                .setAgeMillis(kind == Tickets.Kind.GET_SESSION ? LocalRead.UNKNOWN_AGE : 0)
+                .setScan(TxnResultCodec.page(page))
+                .build();
+    }
+
+    ClientReply changes(long requestId, long index, WatchReply changes) {
+        NodeStatus status = status();
+        return answer(requestId, Outcome.DONE, status.term(), status.leader())
+                .setIndex(index)
+                .setWatch(changes)
+                .build();
+    }
+
+    ClientReply cannotFollow(long requestId) {
+        return notDone(
+                requestId,
+                Outcome.NOT_CURRENT,
+                "node " + cluster.nodeId()
+                        + " has not been in sync with a leader recently, or has not reached the position of the watch");
+    }
+
+    static ClientReply judged(long requestId, int nodeId, Response.Evaluated evaluated) {
+        return ClientReply.newBuilder()
+                .setId(requestId)
+                .setOutcome(Outcome.DONE)
+                .setNodeId(nodeId)
+                .setTerm(evaluated.term())
+                .setLeaderId(evaluated.leader())
+                .setIndex(evaluated.index())
+                .setTransaction(TxnResultCodec.encode(evaluated.verdict(), evaluated.index()))
+                .build();
+    }
+
+    ClientReply of(long requestId, Tickets.Kind kind, Tickets.Shape shape, Reply reply) {
+        if (reply.outcome() != io.tenure.raft.Outcome.DONE) {
+            return refused(requestId, told(reply.outcome()), reply.term(), reply.leader());
+        }
+        ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
+        return switch (kind) {
+            case GET_SESSION ->
+                withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
+            case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
+            case WRITE -> answer.setIndex(reply.index()).build();
+            case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
+            case OPEN_SESSION ->
+                answer.setSession(SessionOpened.newBuilder()
+                                .setSession(reply.session())
+                                .setBirthIndex(reply.index())
+                                .setWindow(sessionWindow))
+                        .build();
+        };
+    }
+
+    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites) {
+        NodeStatus status = status();
+        long leftMillis =
+                status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
+        io.tenure.protocol.proto.NodeStatus.Builder told = io.tenure.protocol.proto.NodeStatus.newBuilder()
+                .setNodeId(cluster.nodeId())
+                .setClusterId(cluster.clusterId())
+                .setRole(status.role().name())
+                .setTerm(status.term())
+                .setLeaderId(status.leader())
+                .setLeaseLeftMillis(leftMillis)
+                .setLastIndex(status.lastIndex())
+                .setCommitIndex(status.commitIndex())
+                .setAppliedIndex(store.appliedIndex())
+                .addAllSlowWrites(slowWrites)
+                .setTrouble(joined(trouble(status), refusal.get()));
+        if (status.timing() != null) {
+            told.setTiming(timing(status.timing()));
+        }
+        Placement placement = this.placement.get();
+        if (placement != null) {
+            told.setPlacement(PlacementCodec.encode(placement));
+        }
+        numbers.forEach((name, number) ->
+                told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
+        cluster.clientAddresses()
+                .forEach((id, address) ->
+                        told.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(address.toString())));
+        return answer(requestId, Outcome.DONE, status.term(), status.leader())
+                .setStatus(told)
+                .build();
+    }
+
+    private static io.tenure.protocol.proto.Timing timing(Timing timing) {
+        return io.tenure.protocol.proto.Timing.newBuilder()
+                .setHeartbeatMillis(timing.heartbeatNanos() / NANOS_PER_MILLI)
+                .setLeaseMillis(timing.leaseMillis())
+                .setElectionTimeoutMinMillis(timing.electionTimeoutMinNanos() / NANOS_PER_MILLI)
+                .setElectionTimeoutMaxMillis(timing.electionTimeoutMaxNanos() / NANOS_PER_MILLI)
+                .build();
+    }
+
+    private ClientReply.Builder answer(long requestId, Outcome outcome, long term, int leader) {
+        ClientReply.Builder answer = ClientReply.newBuilder()
+                .setId(requestId)
+                .setOutcome(outcome)
+                .setNodeId(cluster.nodeId())
+                .setTerm(term)
+                .setLeaderId(leader);
+        return outcome == Outcome.DONE ? answer : withLeaderAddress(answer, leader);
+    }
+
+    private ClientReply.Builder withLeaderAddress(ClientReply.Builder answer, int leader) {
+        HostPort address = cluster.clientAddresses().get(leader);
+        return address == null ? answer : answer.setLeaderAddress(address.toString());
+    }
+
+    /** Each outcome as clients hear it. */
+    private Told told(io.tenure.raft.Outcome outcome) {
+        String node = "node " + cluster.nodeId();
+        return switch (outcome) {
+            case DONE -> new Told(Outcome.DONE, "");
+            case NOT_LEADER -> new Told(Outcome.NOT_LEADER, node + " is not the leader");
+            case NO_LEASE -> new Told(Outcome.NO_LEASE, node + " is the leader, but has no valid lease at the moment");
+            case BUSY -> new Told(Outcome.BUSY, node + " has too many requests in flight");
+            case UNKNOWN -> new Told(Outcome.UNKNOWN, node + " lost leadership before it could respond");
+            case SESSION_EXPIRED -> new Told(Outcome.SESSION_EXPIRED, "the session has expired");
+            case NUMBER_TOO_OLD ->
+                new Told(Outcome.NUMBER_TOO_OLD, "the request ID is too old: it is below the session's window");
+            case LEADER_SILENT ->
+                new Told(Outcome.NOT_CURRENT, node + " knows no leader, or got no response from the leader");
+            case BEHIND ->
+                new Told(Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
+            case DISK_FULL -> new Told(Outcome.DISK_FULL, diskFull());
+            // All clients know that name; the reason says which it is.
+            case MEMORY_FULL -> new Told(Outcome.DISK_FULL, status().memory().toString());
+            case TARGET_UNKNOWN ->
+                new Told(
+                        Outcome.INVALID,
+                        "no such member; members are "
+                                + cluster.clientAddresses().keySet());
+            case TARGET_SILENT ->
+                notTransferred("no node that could become the leader has responded to " + node + " recently");
+            case TARGET_BEHIND -> notTransferred("the log of the target node is too far behind that of " + node);
+            case TARGET_FULL -> notTransferred("the disk of the target node is full");
+            case TRANSFER_UNDER_WAY -> notTransferred("a leadership transfer from " + node + " is already in progress");
+            case TRANSFER_ABORTED ->
+                notTransferred("the target node did not take over in time; " + node + " is still the leader");
+            case TRANSFER_ASTRAY ->
+                notTransferred(node + " is no longer the leader, but the target node was not elected");
+        };
+    }
+
+    private static Told notTransferred(String reason) {
+        return new Told(Outcome.NOT_TRANSFERRED, reason);
+    }
+
+    private String diskFull() {
+        String trouble = trouble(status());
+        return trouble.isEmpty()
+                ? "too many disks are full: no majority of the members has free space for a write"
+                : trouble;
+    }
+
+    /** What keeps the node from taking all writes; empty if nothing does. */
+    private static String trouble(NodeStatus status) {
+        String disk = status.disk().isFull() || status.disk().isScarce()
+                ? status.disk().toString()
+                : "";
+        String memory = status.memory().isScant() ? status.memory().toString() : "";
+        return joined(disk, memory);
+    }
+
+    private static String joined(String first, String second) {
+        return first + (first.isEmpty() || second.isEmpty() ? "" : "; ") + second;
+    }
+}

@@ -1,0 +1,144 @@
+package io.tenure.gateway;
+
+import io.tenure.model.CommitTimes;
+import io.tenure.protocol.proto.ReadMode;
+import java.util.Arrays;
+
+/**
+ * Who waits for which ticket: a bounded table. A ticket keeps its place until it is answered, though its client may be gone
+ * by then, so that there are never more answers on their way than places. A ticket is a slot and how often the slot has
+ * been used, so a second answer finds nothing.
+ */
+final class Tickets {
+    /** What a ticket was taken for. */
+    enum Kind {
+        WRITE,
+        GET,
+        GET_SESSION,
+        GET_BOUNDED,
+        OPEN_SESSION,
+        TRANSFER
+    }
+
+    /** What a read is answered with. */
+    enum Shape {
+        TEXT,
+        BYTES,
+        MANY
+    }
+
+    /** No ticket: the table is full. */
+    static final long NONE = -1;
+
+    private static final int SLOT_BITS = 24;
+
+    private final ClientGateway.Client[] clients;
+    private final long[] requestIds;
+    private final Kind[] kinds;
+    private final Shape[] shapes;
+    private final ReadMode[] modes;
+    private final long[] arrivedAtNanos;
+    private final CommitTimes[] times;
+    private final long[] uses;
+    private final int[] free;
+    private int freeCount;
+
+    Tickets(int ticketsMax) {
+        if (ticketsMax >= 1 << SLOT_BITS) {
+            throw new IllegalArgumentException("at most " + ((1 << SLOT_BITS) - 1) + " tickets");
+        }
+        clients = new ClientGateway.Client[ticketsMax];
+        requestIds = new long[ticketsMax];
+        kinds = new Kind[ticketsMax];
+        shapes = new Shape[ticketsMax];
+        modes = new ReadMode[ticketsMax];
+        arrivedAtNanos = new long[ticketsMax];
+        times = new CommitTimes[ticketsMax];
+        uses = new long[ticketsMax];
+        free = new int[ticketsMax];
+        Arrays.setAll(free, i -> ticketsMax - 1 - i);
+        freeCount = ticketsMax;
+    }
+
+    int used() {
+        return clients.length - freeCount;
+    }
+
+    /** Takes a ticket for the request, or {@link #NONE}. */
+    long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos) {
+        if (freeCount == 0) {
+            return NONE;
+        }
+        int slot = free[--freeCount];
+        clients[slot] = client;
+        requestIds[slot] = requestId;
+        kinds[slot] = kind;
+        arrivedAtNanos[slot] = nowNanos;
+        client.tickets++;
+        return uses[slot] << SLOT_BITS | slot;
+    }
+
+    /** The slot of a ticket that still waits, or -1. */
+    int find(long ticket) {
+        int slot = (int) (ticket & ((1 << SLOT_BITS) - 1));
+        boolean waits = slot < clients.length && clients[slot] != null && uses[slot] == ticket >>> SLOT_BITS;
+        return waits ? slot : -1;
+    }
+
+    ClientGateway.Client client(int slot) {
+        return clients[slot];
+    }
+
+    long requestId(int slot) {
+        return requestIds[slot];
+    }
+
+    Kind kind(int slot) {
+        return kinds[slot];
+    }
+
+    /** Of a read. */
+    Shape shape(int slot) {
+        return shapes[slot];
+    }
+
+    void setShape(long ticket, Shape shape) {
+        shapes[find(ticket)] = shape;
+    }
+
+    /** Of a read; null for all else. */
+    ReadMode mode(int slot) {
+        boolean isRead = kinds[slot] == Kind.GET || kinds[slot] == Kind.GET_SESSION || kinds[slot] == Kind.GET_BOUNDED;
+        return isRead ? modes[slot] : null;
+    }
+
+    void setMode(long ticket, ReadMode mode) {
+        modes[find(ticket)] = mode;
+    }
+
+    long arrivedAtNanos(int slot) {
+        return arrivedAtNanos[slot];
+    }
+
+    /** Null unless the core has timed it. */
+    CommitTimes times(int slot) {
+        return times[slot];
+    }
+
+    /** Dropped if its ticket waits no more. */
+    void setTimes(CommitTimes told) {
+        int slot = find(told.ticket());
+        if (slot >= 0) {
+            times[slot] = told;
+        }
+    }
+
+    /** Gives the slot back. */
+    void release(int slot) {
+        clients[slot].tickets--;
+        clients[slot] = null;
+        times[slot] = null;
+        uses[slot] = (uses[slot] + 1) & (Long.MAX_VALUE >>> SLOT_BITS);
+        free[freeCount++] = slot;
+    }
+}

@@ -1,0 +1,83 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.model.Response;
+import io.tenure.model.TxnResult;
+import io.tenure.model.VersionedValue;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.storage.entry.KeyValue;
+
+/** Verdicts and keys in the words of the wire. Values are not copied: their arrays never change. Any thread. */
+final class TxnResultCodec {
+    private TxnResultCodec() {}
+
+    /** Of the transaction that came to stand at {@code index}. */
+    static TransactionReply encode(TxnResult verdict, long index) {
+        TransactionReply.Builder reply = TransactionReply.newBuilder()
+                .setHeld(verdict.held())
+                .setChanged(verdict.changed())
+                .setSettled(verdict.settled())
+                .setForgotten(verdict.forgotten())
+                .setFailedAt(verdict.failedAt())
+                .setTimeMillis(verdict.timeMillis());
+        if (verdict.failedKey() != null) {
+            reply.setFailedKey(encode(verdict.failedKey(), index));
+        }
+        for (TxnResult.Step step : verdict.steps()) {
+            StepReply.Builder told = StepReply.newBuilder()
+                    .setSkipped(step.skipped())
+                    .setChanged(step.changed())
+                    .setRevision(revision(step.revision(), index))
+                    .setDeadlineMillis(step.deadlineMillis())
+                    .setNumber(step.number())
+                    .setDecimal(step.decimal());
+            reply.addSteps(step.previous() == null ? told : told.setPrevious(encode(step.previous(), index)));
+        }
+        return reply.build();
+    }
+
+    private static KeyVersion encode(VersionedValue version, long index) {
+        return version.value() == null
+                ? KeyVersion.getDefaultInstance()
+                : KeyVersion.newBuilder()
+                        .setValue(UnsafeByteOperations.unsafeWrap(version.value()))
+                        .setRevision(revision(version.revision(), index))
+                        .setDeadlineMillis(version.deadlineMillis())
+                        .build();
+    }
+
+    private static long revision(long judged, long index) {
+        return judged == VersionedValue.OWN_REVISION ? index : judged;
+    }
+
+    /** Of a {@link KeyValue}, or null. */
+    static KeyVersion version(byte[] keyValue) {
+        return keyValue == null
+                ? KeyVersion.getDefaultInstance()
+                : KeyVersion.newBuilder()
+                        .setValue(value(keyValue))
+                        .setRevision(KeyValue.revision(keyValue))
+                        .setDeadlineMillis(KeyValue.deadlineMillis(keyValue))
+                        .build();
+    }
+
+    static ByteString value(byte[] keyValue) {
+        return UnsafeByteOperations.unsafeWrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    }
+
+    static ScanReply page(Response.Page page) {
+        ScanReply.Builder reply = ScanReply.newBuilder().setCount(page.count());
+        for (byte[] keyValue : page.found()) {
+            reply.addKeys(KeyState.newBuilder()
+                    .setKey(UnsafeByteOperations.unsafeWrap(
+                            keyValue, KeyValue.keyStart(), KeyValue.keyLength(keyValue)))
+                    .setVersion(version(keyValue)));
+        }
+        return reply.build();
+    }
+}

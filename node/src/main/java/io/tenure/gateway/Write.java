@@ -1,0 +1,71 @@
+package io.tenure.gateway;
+
+import io.tenure.protocol.SetFrame;
+import io.tenure.storage.entry.Operation;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A client's write on its way from the wire to the log: what it does to which key, and under which name. One object serves for all
+ * writes of a thread, one after the other. Key and value are not copied: they last as long as the memory that they lie in.
+ */
+public final class Write {
+    private final UnsafeBuffer key = new UnsafeBuffer();
+    private final UnsafeBuffer value = new UnsafeBuffer();
+    private Operation operation;
+    private long session;
+    private long birthIndex;
+    private long number;
+    private long revision;
+
+    /** Makes it another write, whose key and value are to follow. */
+    public void begin(Operation newOperation, long newSession, long newBirthIndex, long newNumber) {
+        operation = newOperation;
+        session = newSession;
+        birthIndex = newBirthIndex;
+        number = newNumber;
+        revision = SetFrame.ANY_REVISION;
+    }
+
+    /** Makes it a compare-and-set, unless that is {@link SetFrame#ANY_REVISION}. */
+    public void onlyAt(long newRevision) {
+        revision = newRevision;
+    }
+
+    /** Whether it stands for a transaction: the key must have {@link #revision}. */
+    public boolean isCompareAndSet() {
+        return revision != SetFrame.ANY_REVISION;
+    }
+
+    public long revision() {
+        return revision;
+    }
+
+    public Operation operation() {
+        return operation;
+    }
+
+    /** As issued by a leader; not 0. */
+    public long session() {
+        return session;
+    }
+
+    /** As issued with the session. */
+    public long birthIndex() {
+        return birthIndex;
+    }
+
+    /** Of the write within its session, from 1. */
+    public long number() {
+        return number;
+    }
+
+    /** The key that it changes, in UTF-8. */
+    public UnsafeBuffer key() {
+        return key;
+    }
+
+    /** In UTF-8; empty if the operation has none. */
+    public UnsafeBuffer value() {
+        return value;
+    }
+}

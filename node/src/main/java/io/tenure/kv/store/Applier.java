@@ -1,0 +1,240 @@
+package io.tenure.kv.store;
+
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.Response;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotTask;
+import io.tenure.model.WritesDone;
+import io.tenure.raft.Entry;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.LineParser;
+import java.util.List;
+
+/**
+ * Applies committed entries in order and then answers: what a client is told is visible to every reader by then. Fed by a
+ * ring; one thread at a time. A large batch takes several turns, as the thread may be the one that sends heartbeats.
+ */
+public final class Applier implements Stage {
+    private static final int BATCHES_A_TURN = 64;
+
+    /** Entries whose keys are looked for together. */
+    private static final int ENTRIES_AHEAD = Slabs.GROUP;
+
+    /** A node that is far behind its leader is sent full messages. */
+    private static final int CATCHING_UP_ENTRIES_MIN = 1024;
+
+    private static final int CLEANING_STEPS = 16;
+    private static final long CLEANING_PAUSE_NANOS = 2_000_000;
+
+    private final StateMachine store;
+    private final Clock clock;
+    private final Inbox<ApplyBatch> batches;
+    private final Inbox<Response> replies;
+    private final Inbox<SnapshotTask> snapshots;
+    private final AppliedListener listener;
+    private final LineParser parser = new LineParser();
+    private final long[] hashesAhead = new long[ENTRIES_AHEAD];
+    private final TurnBudget budget;
+    private final Queries queries;
+
+    /** The batch in progress, which may be waiting for a snapshot to be loaded; null between batches. */
+    private ApplyBatch current;
+
+    private int entriesDone;
+
+    /** Negative until all entries are applied, and the writes acknowledged. */
+    private int readsDone;
+
+    private long cleanAtNanos = NEVER;
+
+    /** Is told of all entries that are applied; not of those replayed at a restart. */
+    public interface AppliedListener {
+        /**
+         * Entries were applied, in order. One thread at a time.
+         *
+         * @param firstIndex index of the first
+         * @param leader whether this node led when they were committed
+         */
+        void applied(long firstIndex, List<Entry> entries, boolean leader);
+    }
+
+    /** Makes an applier; {@code replies} has room for an answer to every ticket there can be. */
+    public Applier(
+            StateMachine store,
+            Clock clock,
+            Inbox<ApplyBatch> batches,
+            Inbox<Response> replies,
+            Inbox<SnapshotTask> snapshots,
+            AppliedListener listener) {
+        this.snapshots = snapshots;
+        this.store = store;
+        this.clock = clock;
+        this.batches = batches;
+        this.replies = replies;
+        this.listener = listener;
+        budget = new TurnBudget(clock);
+        queries = new Queries(store, replies, budget);
+    }
+
+    @Override
+    public int doWork() {
+        budget.beginTurn();
+        for (int batch = 0; batch < BATCHES_A_TURN && !store.isLoading(); batch++) {
+            if (current == null && batches.drain(this::begin, 1) == 0) {
+                return clean();
+            }
+            if (!store.isLoading() && (!continueBatch() || budget.isSpent())) {
+                return 1;
+            }
+        }
+        // Whoever loads a snapshot rings when it is done.
+        return batches.isEmpty() || store.isLoading() ? 0 : 1;
+    }
+
+    /** A snapshot that is closed leaves much to clean. That takes a small share of the processor, unless the memory is needed. */
+    private int clean() {
+        boolean isUrgent = store.isShortOfMemory();
+        if (isUrgent || cleanAtNanos == NEVER || clock.nanoTime() - cleanAtNanos >= 0) {
+            int steps = 0;
+            while (steps < CLEANING_STEPS && store.cleanSome()) {
+                steps++;
+            }
+            cleanAtNanos = steps < CLEANING_STEPS ? NEVER : clock.nanoTime() + CLEANING_PAUSE_NANOS;
+        }
+        store.countMemory();
+        return isUrgent && cleanAtNanos != NEVER ? 1 : 0;
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        return store.isLoading() ? NEVER : cleanAtNanos;
+    }
+
+    @Override
+    public String roleName() {
+        return "applier";
+    }
+
+    private void begin(ApplyBatch batch) {
+        current = batch;
+        entriesDone = 0;
+        readsDone = -1;
+        if (batch.install() != null && batch.install().index() > store.appliedIndex()) {
+            store.beginCatchingUp();
+            store.startLoad();
+            order(new SnapshotTask.Load(batch.install()));
+        } else if (!batch.entries().isEmpty() && batch.entries().size() < CATCHING_UP_ENTRIES_MIN) {
+            store.endCatchingUp();
+        }
+    }
+
+    /** Returns false if the budget ran out before the end of the batch. */
+    private boolean continueBatch() {
+        ApplyBatch batch = current;
+        if (readsDone < 0) {
+            if (!continueEntries(batch.firstIndex(), batch.entries())) {
+                return false;
+            }
+            orderSnapshot(batch);
+            acknowledge(batch);
+            queries.beginBatch();
+            readsDone = 0;
+        }
+        while (readsDone < batch.reads().size()) {
+            if (budget.isSpent()) {
+                return false;
+            }
+            answer(queries.run(batch, batch.reads().get(readsDone++)));
+        }
+        listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
+        current = null;
+        return true;
+    }
+
+    /** Applies committed entries in order; by recovery, before any turn. */
+    public void apply(long firstIndex, List<Entry> entries) {
+        entriesDone = 0;
+        do {
+            budget.beginTurn();
+        } while (!continueEntries(firstIndex, entries));
+    }
+
+    /** Returns false if the budget ran out before the last entry was applied. */
+    private boolean continueEntries(long firstIndex, List<Entry> entries) {
+        long lastIndex = firstIndex + entries.size() - 1;
+        store.beginUpTo(lastIndex);
+        for (; entriesDone < entries.size(); entriesDone++) {
+            if (entriesDone % ENTRIES_AHEAD == 0) {
+                prefetch(entries, entriesDone);
+            }
+            long index = firstIndex + entriesDone;
+            // A snapshot may have brought more than it was loaded for.
+            if (index > store.appliedIndex() && !continueEntry(index, entries.get(entriesDone))) {
+                return false;
+            }
+        }
+        if (lastIndex > store.appliedIndex()) {
+            store.advanceTo(lastIndex);
+        }
+        return true;
+    }
+
+    private boolean continueEntry(long index, Entry entry) {
+        if (!store.isInTransaction()) {
+            boolean isLong = entry.length() > LineParser.STEP_BYTES;
+            if (budget.isSpent() || (isLong && !budget.finish(() -> parser.decodeSome(entry)))) {
+                return false;
+            }
+            parser.parse(entry);
+            budget.spend(TurnBudget.ITEM_BYTES + store.apply(index, entry.keyHash(), parser));
+        }
+        while (store.isInTransaction() && !budget.isSpent()) {
+            budget.spend(TurnBudget.ITEM_BYTES + store.applyNextChange(parser));
+        }
+        return !store.isInTransaction();
+    }
+
+    private void orderSnapshot(ApplyBatch batch) {
+        if (batch.snapshot() != null) {
+            SnapshotHeader header = batch.snapshot().header().withSwitchAt(store.switchIndex());
+            // After a snapshot that brought more than it was loaded for, the state is not the one that was asked for.
+            boolean isAsked = header.last().index() == store.appliedIndex();
+            order(
+                    isAsked
+                            ? new SnapshotTask.Write(header, batch.snapshot().sessions(), store.snapshot())
+                            : new SnapshotTask.Decline(header.last()));
+        }
+    }
+
+    private void prefetch(List<Entry> entries, int from) {
+        int to = Math.min(from + ENTRIES_AHEAD, entries.size());
+        for (int i = from; i < to; i++) {
+            hashesAhead[i - from] = entries.get(i).keyHash();
+        }
+        store.prefetch(hashesAhead, to - from);
+    }
+
+    private void order(SnapshotTask task) {
+        if (!snapshots.offer(task)) {
+            throw new IllegalStateException("more tasks than a snapshot stage has room for");
+        }
+    }
+
+    private void acknowledge(ApplyBatch batch) {
+        if (!batch.writes().isEmpty()) {
+            answer(new WritesDone(batch.term(), batch.leaderId(), batch.writes()));
+        }
+        for (Response verdict : batch.verdicts()) {
+            answer(verdict);
+        }
+    }
+
+    private void answer(Response answer) {
+        if (!replies.offer(answer)) {
+            throw new IllegalStateException("more replies than tickets");
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.tenure.kv.store;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+
+/**
+ * The slots of all keys whose hashes begin with the same bits: open addressing, at most three quarters full. A slot is one number,
+ * read and written whole: the first 27 bits of the hash, then the place of the record in its {@link Slabs}. Slots are never
+ * emptied, or the keys behind them could not be found: a deleted key leaves a dead one.
+ */
+final class Bucket {
+    static final long EMPTY = 0;
+    /** No record has this place. */
+    static final long DEAD = 1;
+
+    private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
+    private static final int SLOTS_A_CACHE_LINE = 8;
+    private static final int SLOTS_MIN = 16;
+    /** What one takes that holds no key. */
+    static final long EMPTY_BYTES = SLOTS_MIN * Long.BYTES;
+
+    private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(long[].class);
+
+    /** How many first bits all hashes share. */
+    final int depth;
+    /** Images that were taken before this was made or last changed. For the writer alone. */
+    long imagesBefore;
+
+    private final long[] slots;
+    /** Living and dead. */
+    private int used;
+
+    private int living;
+
+    Bucket(int depth, long imagesBefore) {
+        this(depth, imagesBefore, new long[SLOTS_MIN]);
+    }
+
+    private Bucket(int depth, long imagesBefore, long[] slots) {
+        this.depth = depth;
+        this.imagesBefore = imagesBefore;
+        this.slots = slots;
+    }
+
+    /** Whether a slot may be that of a key with this hash. */
+    static boolean mayHold(long slot, long hash) {
+        return (slot ^ hash) >>> Slabs.PLACE_BITS == 0 && placeIn(slot) > DEAD;
+    }
+
+    static long placeIn(long slot) {
+        return slot & PLACE;
+    }
+
+    /** Where to look first for a hash; then at {@link #next} until a slot is empty. */
+    int home(long hash) {
+        // The bits that a slot has of the hash, but for those that all share.
+        long own = ((hash & ~PLACE) << depth) >>> Integer.SIZE;
+        return (int) ((own * slots.length) >>> Integer.SIZE);
+    }
+
+    int next(int at) {
+        return at + 1 == slots.length ? 0 : at + 1;
+    }
+
+    /** Any thread: with all that was written before it. */
+    long slot(int at) {
+        return (long) SLOTS.getAcquire(slots, at);
+    }
+
+    /** Loads the slots that a search for this hash mostly ends in; what is returned means nothing. Any thread. */
+    int prefetch(long hash) {
+        int at = home(hash);
+        return (int) (slots[at] + slots[Math.min(at + SLOTS_A_CACHE_LINE, slots.length - 1)]);
+    }
+
+    /** Place of the first record that may be of this hash; {@link #EMPTY} if there is none. For readers it may be out of date. */
+    long likelyPlace(long hash) {
+        int at = home(hash);
+        while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {
+            at = next(at);
+        }
+        return placeIn(slots[at]);
+    }
+
+    int size() {
+        return slots.length;
+    }
+
+    int living() {
+        return living;
+    }
+
+    /** Whether there is a place for one more key. */
+    boolean hasRoom() {
+        return 4 * (used + 1) <= 3 * slots.length;
+    }
+
+    /** Whether so many keys were deleted that a smaller one should take its place. */
+    boolean isSparse() {
+        return slots.length > SLOTS_MIN && 5 * living < 2 * slots.length;
+    }
+
+    void replace(int at, long place) {
+        SLOTS.setRelease(slots, at, (slots[at] & ~PLACE) | place);
+    }
+
+    void kill(int at) {
+        SLOTS.setRelease(slots, at, DEAD);
+        living--;
+    }
+
+    /** Takes an empty or a dead slot. */
+    void add(int at, long hash, long place) {
+        used += slots[at] == EMPTY ? 1 : 0;
+        living++;
+        SLOTS.setRelease(slots, at, (hash & ~PLACE) | place);
+    }
+
+    /** The slots, each as it was at some time during the call. Any thread. */
+    long[] copySlots() {
+        return slots.clone();
+    }
+
+    /** Places of all records to which {@code slots} lead, in no order. */
+    static long[] placesIn(long[] slots) {
+        long[] places = new long[slots.length];
+        int count = 0;
+        for (long slot : slots) {
+            if (placeIn(slot) > DEAD) {
+                places[count++] = placeIn(slot);
+            }
+        }
+        return Arrays.copyOf(places, count);
+    }
+
+    /** The living keys with room for more. */
+    Bucket resized(long imagesTaken) {
+        Bucket resized = withRoom(depth, imagesTaken, living);
+        for (long slot : slots) {
+            resized.take(slot);
+        }
+        return resized;
+    }
+
+    /** How many living keys have that bit set which the next level tells apart. */
+    int countOfUpperHalf() {
+        int count = 0;
+        for (long slot : slots) {
+            count += isOfUpperHalf(slot) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** The living keys of one half, in a bucket made for {@code count}. */
+    Bucket half(boolean upper, int count, long imagesTaken) {
+        Bucket half = withRoom(depth + 1, imagesTaken, count);
+        for (long slot : slots) {
+            if (isOfUpperHalf(slot) == upper) {
+                half.take(slot);
+            }
+        }
+        return half;
+    }
+
+    private boolean isOfUpperHalf(long slot) {
+        return slot << depth < 0;
+    }
+
+    /** Two thirds full. */
+    static Bucket withRoom(int depth, long imagesTaken, int count) {
+        return new Bucket(depth, imagesTaken, new long[Math.max(SLOTS_MIN, count + count / 2 + 1)]);
+    }
+
+    private void take(long slot) {
+        if (slot == EMPTY || slot == DEAD) {
+            return;
+        }
+        int at = home(slot);
+        while (slots[at] != EMPTY) {
+            at = next(at);
+        }
+        slots[at] = slot;
+        used++;
+        living++;
+    }
+}

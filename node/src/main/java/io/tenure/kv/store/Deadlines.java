@@ -1,0 +1,84 @@
+package io.tenure.kv.store;
+
+import io.tenure.storage.entry.KeyValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The keys that have a deadline, the earliest first, as of what is applied. It only names them: whether a deadline still stands is
+ * for a leader to see at the tip of its log. Written by whoever sets values, read by any thread.
+ */
+public final class Deadlines {
+    /** What {@link #firstMillis} is if no key has a deadline. */
+    public static final long NONE = 0;
+
+    /** Each key behind its deadline, whose highest byte comes first. */
+    private KeyTree tree = new KeyTree();
+
+    private volatile long firstMillis = NONE;
+
+    /** The earliest, in cluster time. */
+    public long firstMillis() {
+        return firstMillis;
+    }
+
+    /** Keys that have one. */
+    public synchronized int size() {
+        return tree.size();
+    }
+
+    /**
+     * Keys whose deadline has come, as {@link KeyValue}s without values.
+     *
+     * @param after one that an earlier call has told, to go on behind it; null to begin with the earliest
+     */
+    public synchronized List<byte[]> due(long nowMillis, byte[] after, int countMax) {
+        int from = 0;
+        if (after != null) {
+            byte[] last = behind(KeyValue.deadlineMillis(after), KeyValue.keyBytes(after));
+            from = tree.rank(Arrays.copyOf(last, last.length + 1));
+        }
+        List<byte[]> due = tree.keys(from, Math.min(from + countMax, tree.rank(behind(nowMillis + 1, new byte[0]))));
+        due.replaceAll(each ->
+                KeyValue.stamp(KeyValue.copyOf(each, Long.BYTES, each.length - Long.BYTES, 0), 0, deadlineOf(each)));
+        return due;
+    }
+
+    /** The key had one deadline, and has another; either may be {@link #NONE}. */
+    synchronized void move(byte[] key, long fromMillis, long toMillis) {
+        if (fromMillis != NONE) {
+            tree.remove(behind(fromMillis, key));
+        }
+        if (toMillis != NONE) {
+            tree.add(behind(toMillis, key), 0, Long.BYTES + key.length);
+        }
+        firstMillis = tree.size() == 0 ? NONE : deadlineOf(tree.keys(0, 1).get(0));
+    }
+
+    synchronized void clear() {
+        tree = new KeyTree();
+        firstMillis = NONE;
+    }
+
+    /** Writer's thread. */
+    long dataBytes() {
+        return tree.dataBytes();
+    }
+
+    /** Writer's thread. */
+    long heldBytes() {
+        return tree.heldBytes();
+    }
+
+    private static byte[] behind(long deadlineMillis, byte[] key) {
+        return ByteBuffer.allocate(Long.BYTES + key.length)
+                .putLong(deadlineMillis)
+                .put(key)
+                .array();
+    }
+
+    private static long deadlineOf(byte[] stored) {
+        return ByteBuffer.wrap(stored).getLong();
+    }
+}

@@ -1,0 +1,37 @@
+package io.tenure.kv.store;
+
+import io.tenure.storage.entry.LineFormat;
+
+/** Tells by some of the keys and values that were set how much longer they are as text. One thread samples, any may ask. */
+final class EscapeSample {
+    /** Odd, as keys and values come in turns. */
+    private static final int EVERY = 61;
+
+    private static final int LOOKED_AT_BYTES_MAX = 256;
+
+    /** Of the samples that tell what is written of late: a long past of text must not hide that. */
+    private static final int RECENT_BYTES = 16 << 10;
+
+    private int untilNext;
+    private double recentGrowth = 1;
+    private double rawBytes = 1;
+    private double textBytes = 1;
+    private volatile double growth = 1;
+
+    void onField(byte[] bytes, int from, int to) {
+        if (from < to && untilNext-- == 0) {
+            untilNext = EVERY - 1;
+            int length = Math.min(to - from, LOOKED_AT_BYTES_MAX);
+            rawBytes += to - from;
+            double own = (double) LineFormat.escapedBytes(bytes, from, from + length) / length;
+            textBytes += own * (to - from);
+            recentGrowth += (own - recentGrowth) * length / RECENT_BYTES;
+            growth = Math.max(recentGrowth, textBytes / rawBytes);
+        }
+    }
+
+    /** 1 if nothing needs an escape. */
+    double growth() {
+        return growth;
+    }
+}

@@ -1,0 +1,169 @@
+package io.tenure.kv.store;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Keys in order, in one array: from its front two bytes a key that say where it lies, from its back the keys, each behind its length.
+ * The array is seldom replaced, so the collector has little to copy. One thread at a time.
+ */
+final class KeyPage {
+    /** What a key takes beside its bytes. */
+    static final int BESIDE_KEY_BYTES = 2 * Character.BYTES;
+
+    /** Of a page that is full. */
+    static final int BYTES = 2048;
+
+    /** So many fit however long they are. */
+    private static final int KEYS_MIN = 4;
+
+    private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private byte[] bytes = {};
+    private int count;
+    private int backBytes;
+
+    int count() {
+        return count;
+    }
+
+    int usedBytes() {
+        return count * Character.BYTES + backBytes;
+    }
+
+    int heldBytes() {
+        return bytes.length;
+    }
+
+    boolean hasRoom(int keyLength) {
+        return count < KEYS_MIN || usedBytes() + BESIDE_KEY_BYTES + keyLength <= BYTES;
+    }
+
+    /** The place of that key, or {@code -place - 1} of where it belongs. */
+    int search(byte[] key, int from, int to) {
+        int low = 0;
+        int high = count - 1;
+        // The last one first: the keys of a snapshot ascend, as do deadlines.
+        for (int middle = high; low <= high; middle = (low + high) >>> 1) {
+            int start = startOf(middle);
+            int order = Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
+    }
+
+    /** Whether it has keys, and all come before that one. */
+    boolean endsBefore(byte[] key, int from, int to) {
+        int start = count == 0 ? -1 : startOf(count - 1);
+        return start >= 0 && Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to) < 0;
+    }
+
+    /** A copy. */
+    byte[] key(int place) {
+        int start = startOf(place);
+        return Arrays.copyOfRange(bytes, start, start + lengthAt(start));
+    }
+
+    /** Grows if it has no room. */
+    void insert(int place, byte[] key, int from, int to) {
+        int needed = usedBytes() + BESIDE_KEY_BYTES + to - from;
+        if (needed > bytes.length) {
+            resize(Math.max(needed, Math.min(BYTES, 2 * needed)));
+        }
+        backBytes += Character.BYTES + to - from;
+        int at = bytes.length - backBytes;
+        CHARS.set(bytes, at, (char) (to - from));
+        System.arraycopy(key, from, bytes, at + Character.BYTES, to - from);
+        System.arraycopy(
+                bytes,
+                place * Character.BYTES,
+                bytes,
+                (place + 1) * Character.BYTES,
+                (count - place) * Character.BYTES);
+        setDepth(place, backBytes);
+        count++;
+    }
+
+    void remove(int place) {
+        int depth = depthOf(place);
+        int freed = Character.BYTES + lengthAt(startOf(place));
+        System.arraycopy(bytes, bytes.length - backBytes, bytes, bytes.length - backBytes + freed, backBytes - depth);
+        backBytes -= freed;
+        count--;
+        System.arraycopy(
+                bytes,
+                (place + 1) * Character.BYTES,
+                bytes,
+                place * Character.BYTES,
+                (count - place) * Character.BYTES);
+        for (int i = 0; i < count; i++) {
+            if (depthOf(i) > depth) {
+                setDepth(i, depthOf(i) - freed);
+            }
+        }
+        shrink();
+    }
+
+    /** Puts the keys of {@code source} from one place up to another behind its own. */
+    void append(KeyPage source, int from, int to) {
+        for (int place = from; place < to; place++) {
+            int start = source.startOf(place);
+            insert(count, source.bytes, start, start + source.lengthAt(start));
+        }
+    }
+
+    /** Drops the keys from that place on. */
+    void cutAt(int place) {
+        if (place == count - 1) {
+            remove(place); // As whenever the keys of a snapshot have filled a page.
+            return;
+        }
+        KeyPage before = new KeyPage();
+        before.bytes = bytes.clone();
+        count = 0;
+        backBytes = 0;
+        append(before, 0, place);
+        shrink();
+    }
+
+    /** Never holds much more than twice what it uses, however keys are deleted. */
+    private void shrink() {
+        int used = usedBytes();
+        if (bytes.length > Math.max(BYTES, used) || 9 * used < 4 * bytes.length) {
+            resize(Math.max(used, Math.min(BYTES, used + used / 2)));
+        }
+    }
+
+    private void resize(int length) {
+        byte[] other = new byte[length];
+        System.arraycopy(bytes, 0, other, 0, count * Character.BYTES);
+        System.arraycopy(bytes, bytes.length - backBytes, other, length - backBytes, backBytes);
+        bytes = other;
+    }
+
+    /** How far from the back a key's length lies. */
+    private int depthOf(int place) {
+        return (char) CHARS.get(bytes, place * Character.BYTES);
+    }
+
+    private void setDepth(int place, int depth) {
+        CHARS.set(bytes, place * Character.BYTES, (char) depth);
+    }
+
+    private int startOf(int place) {
+        return bytes.length - depthOf(place) + Character.BYTES;
+    }
+
+    private int lengthAt(int start) {
+        return (char) CHARS.get(bytes, start - Character.BYTES);
+    }
+}

@@ -1,0 +1,240 @@
+package io.tenure.kv.store;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A set of keys in the order of unsigned bytes: a B+tree of {@link KeyPage}s. Each node knows how many keys are below it, so a key has a
+ * rank, and a count takes two descents. It is changed in place, as pages of a scan are read by the writer, who alone sees their values
+ * of one state. One thread at a time.
+ */
+final class KeyTree {
+    /** The objects of a node, and its place in its parent. */
+    private static final int NODE_BYTES = 72;
+
+    /** A leaf has keys. Any other node has a bound between each two children: the least that a key of the right one can be. */
+    private static final class Node {
+        private final KeyPage page = new KeyPage();
+        /** Null in a leaf. */
+        private final List<Node> children;
+
+        private int size;
+
+        private Node(boolean isLeaf) {
+            children = isLeaf ? null : new ArrayList<>();
+        }
+
+        private boolean isLeaf() {
+            return children == null;
+        }
+
+        private Node lastChild() {
+            return children.get(children.size() - 1);
+        }
+
+        private int childFor(byte[] key, int from, int to) {
+            return Math.abs(page.search(key, from, to) + 1);
+        }
+
+        private long heldBytes() {
+            return (long) NODE_BYTES + page.heldBytes();
+        }
+    }
+
+    private Node root = new Node(true);
+    private long dataBytes;
+    private long heldBytes;
+
+    /** What {@link #dataBytes} counts for a key: pages may be half empty. */
+    static long dataBytesOf(int keyLength) {
+        return 2L * (keyLength + KeyPage.BESIDE_KEY_BYTES);
+    }
+
+    int size() {
+        return root.size;
+    }
+
+    /** The same wherever the same keys are held. */
+    long dataBytes() {
+        return dataBytes;
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Adds a key that is absent. */
+    void add(byte[] key, int from, int to) {
+        Node last = lastLeafFor(key, from, to);
+        Node leaf = last != null ? last : leafWithRoom(key, from, to);
+        int place = last != null ? last.page.count() : -leaf.page.search(key, from, to) - 1;
+        heldBytes -= leaf.heldBytes();
+        leaf.page.insert(place, key, from, to);
+        heldBytes += leaf.heldBytes();
+        leaf.size++;
+        dataBytes += dataBytesOf(to - from);
+    }
+
+    /** The last leaf, if the key follows all others and fits there, as nearly each of a snapshot does; else null. Counts it above that. */
+    private Node lastLeafFor(byte[] key, int from, int to) {
+        Node last = root;
+        while (!last.isLeaf()) {
+            last = last.lastChild();
+        }
+        if (!last.page.hasRoom(to - from) || !last.page.endsBefore(key, from, to)) {
+            return null;
+        }
+        for (Node node = root; node != last; node = node.lastChild()) {
+            node.size++;
+        }
+        return last;
+    }
+
+    /** The leaf where the key belongs; counts it above that. Full nodes are split on the way down, so each parent can take a bound. */
+    private Node leafWithRoom(byte[] key, int from, int to) {
+        if (!root.page.hasRoom(to - from)) {
+            Node above = new Node(false);
+            above.children.add(root);
+            above.size = root.size;
+            root = above;
+            heldBytes += above.heldBytes();
+        }
+        Node node = root;
+        boolean isAtEnd = true;
+        while (!node.isLeaf()) {
+            node.size++;
+            int place = node.childFor(key, from, to);
+            isAtEnd &= place == node.page.count();
+            KeyPage page = node.children.get(place).page;
+            if (!page.hasRoom(to - from)) {
+                // Keys that ascend leave full pages behind.
+                boolean ascends = isAtEnd && page.endsBefore(key, from, to);
+                split(node, place, ascends ? page.count() - 1 : page.count() / 2);
+                place = node.childFor(key, from, to);
+            }
+            node = node.children.get(place);
+        }
+        return node;
+    }
+
+    private void split(Node parent, int place, int kept) {
+        Node left = parent.children.get(place);
+        Node right = new Node(left.isLeaf());
+        heldBytes -= parent.heldBytes() + left.heldBytes();
+        byte[] bound = left.page.key(kept);
+        int boundLength = bound.length;
+        if (left.isLeaf()) {
+            boundLength = Arrays.mismatch(left.page.key(kept - 1), bound) + 1;
+            right.page.append(left.page, kept, left.page.count());
+            right.size = right.page.count();
+        } else {
+            right.page.append(left.page, kept + 1, left.page.count());
+            List<Node> moved = left.children.subList(kept + 1, left.children.size());
+            right.children.addAll(moved);
+            moved.clear();
+            right.children.forEach(child -> right.size += child.size);
+        }
+        left.page.cutAt(kept);
+        left.size -= right.size;
+        parent.page.insert(place, bound, 0, boundLength);
+        parent.children.add(place + 1, right);
+        heldBytes += parent.heldBytes() + left.heldBytes() + right.heldBytes();
+    }
+
+    /** Removes a key that is there. */
+    void remove(byte[] key) {
+        remove(root, key);
+        dataBytes -= dataBytesOf(key.length);
+        while (!root.isLeaf() && root.children.size() == 1) {
+            heldBytes -= root.heldBytes();
+            root = root.children.get(0);
+        }
+    }
+
+    private void remove(Node node, byte[] key) {
+        node.size--;
+        heldBytes -= node.heldBytes();
+        if (node.isLeaf()) {
+            node.page.remove(node.page.search(key, 0, key.length));
+        } else {
+            int place = node.childFor(key, 0, key.length);
+            Node child = node.children.get(place);
+            remove(child, key);
+            if (child.size == 0) {
+                drop(node, place);
+            } else if (child.page.usedBytes() < KeyPage.BYTES / 2) {
+                mergeIfSmall(node, place);
+                mergeIfSmall(node, place - 1);
+            }
+        }
+        heldBytes += node.heldBytes();
+    }
+
+    private void drop(Node parent, int place) {
+        heldBytes -= parent.children.remove(place).heldBytes();
+        if (parent.page.count() > 0) {
+            parent.page.remove(Math.max(0, place - 1));
+        }
+    }
+
+    /** Makes one of the child at that place and the next, unless it would soon be split again. */
+    private void mergeIfSmall(Node parent, int place) {
+        if (place < 0 || place >= parent.page.count()) {
+            return;
+        }
+        Node left = parent.children.get(place);
+        Node right = parent.children.get(place + 1);
+        if (left.page.usedBytes() + right.page.usedBytes() > KeyPage.BYTES * 3 / 4) {
+            return;
+        }
+        heldBytes -= left.heldBytes();
+        if (!left.isLeaf()) {
+            left.page.append(parent.page, place, place + 1);
+            left.children.addAll(right.children);
+        }
+        left.page.append(right.page, 0, right.page.count());
+        left.size += right.size;
+        heldBytes += left.heldBytes();
+        drop(parent, place + 1);
+    }
+
+    /** How many keys come before this one, which need not be there. */
+    int rank(byte[] key) {
+        int rank = 0;
+        Node node = root;
+        while (!node.isLeaf()) {
+            int place = node.childFor(key, 0, key.length);
+            for (int i = 0; i < place; i++) {
+                rank += node.children.get(i).size;
+            }
+            node = node.children.get(place);
+        }
+        int place = node.page.search(key, 0, key.length);
+        return rank + (place < 0 ? -place - 1 : place);
+    }
+
+    /** Copies of the keys from one rank up to another, in a list that is the caller's. */
+    List<byte[]> keys(int fromRank, int toRank) {
+        List<byte[]> keys = new ArrayList<>();
+        collect(root, fromRank, toRank, keys);
+        return keys;
+    }
+
+    private static void collect(Node node, int fromRank, int toRank, List<byte[]> keys) {
+        if (node.isLeaf()) {
+            for (int place = Math.max(0, fromRank); place < Math.min(toRank, node.size); place++) {
+                keys.add(node.page.key(place));
+            }
+            return;
+        }
+        int before = 0;
+        for (int place = 0; place < node.children.size() && before < toRank; place++) {
+            Node child = node.children.get(place);
+            if (before + child.size > fromRank) {
+                collect(child, fromRank - before, toRank - before, keys);
+            }
+            before += child.size;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.tenure.kv.store;
+
+/**
+ * A fixed number of longs in arrays as large as slabs, which G1 does not copy, however long they live, where they fill a region. An array
+ * is made when something is first put there. Confined to one thread.
+ */
+final class LongList {
+    private static final int ARRAY_HEADER_BYTES = 16;
+
+    private final int size;
+    private final int partLength;
+    private final long[][] parts;
+
+    /** Makes one for {@code size} longs in arrays of {@code partBytes} each. */
+    LongList(int size, int partBytes) {
+        this.size = size;
+        this.partLength = (partBytes - ARRAY_HEADER_BYTES) / Long.BYTES;
+        this.parts = new long[size / partLength + 1][];
+    }
+
+    long get(int at) {
+        return parts[at / partLength][at % partLength];
+    }
+
+    void set(int at, long value) {
+        int part = at / partLength;
+        if (parts[part] == null) {
+            parts[part] = new long[Math.min(partLength, size - part * partLength)];
+        }
+        parts[part][at % partLength] = value;
+    }
+
+    /** What stands before {@code end} is not needed any more. */
+    void forgetBefore(int end) {
+        for (int part = end / partLength - 1; part >= 0 && parts[part] != null; part--) {
+            parts[part] = null;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.tenure.kv.store;
+
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.Query;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.protocol.Limits;
+import io.tenure.raft.Outcome;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Runs the reads that go through the applier. They run between two batches, so all keys of a read are of one state. Results are copies,
+ * so a read is refused as BUSY while too many wait for the network. Confined to the applier's thread.
+ */
+final class Queries {
+    /** Of the results that wait for the network; and of those of one batch, as writes wait behind them. */
+    private static final long RESULT_BYTES_MAX = 8 << 20;
+
+    /** What a key counts apart from its bytes: a small request can ask for a thousand. */
+    private static final long KEY_BYTES = 256;
+
+    private final StateMachine store;
+    private final Inbox<Response> replies;
+    private final TurnBudget budget;
+    private long batchBytes;
+
+    /** Of results in {@link #replies}, or more. */
+    private long waitingBytes;
+
+    /** So many of those bytes are gone once the network has taken {@link #markedCount} replies. */
+    private long markedBytes;
+
+    private long markedCount;
+
+    Queries(StateMachine store, Inbox<Response> replies, TurnBudget budget) {
+        this.store = store;
+        this.replies = replies;
+        this.budget = budget;
+    }
+
+    void beginBatch() {
+        batchBytes = 0;
+    }
+
+    /** The caller puts the result into the replies before it runs the next read. */
+    Response run(ApplyBatch batch, ApplyBatch.Read read) {
+        while (waitingBytes > 0 && replies.takenCount() >= markedCount) {
+            waitingBytes -= markedBytes;
+            markedBytes = waitingBytes;
+            markedCount = replies.addedCount();
+        }
+        if (Math.max(batchBytes, waitingBytes) > RESULT_BYTES_MAX) {
+            return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
+        }
+        return read.query() instanceof Query.Scan scan
+                ? scan(batch, read.ticket(), scan)
+                : find(batch, read.ticket(), ((Query.Keys) read.query()).keys());
+    }
+
+    private void count(long bytes) {
+        batchBytes += bytes;
+        waitingBytes += bytes;
+        budget.spend(bytes);
+    }
+
+    private Response scan(ApplyBatch batch, long ticket, Query.Scan scan) {
+        KeyTree tree = store.keys();
+        int from = tree.rank(scan.span().start());
+        int to = scan.span().end() == null
+                ? tree.size()
+                : Math.max(from, tree.rank(scan.span().end()));
+        int count = Math.min(scan.limit(), to - from);
+        List<byte[]> keys = scan.reverse() ? tree.keys(to - count, to) : tree.keys(from, from + count);
+        if (scan.reverse()) {
+            Collections.reverse(keys);
+        }
+        List<byte[]> found = new ArrayList<>(count);
+        long pageBytes = 0;
+        for (byte[] key : keys) {
+            byte[] keyValue = scan.keysOnly() ? store.findStamped(key) : store.find(key);
+            pageBytes += key.length + KeyValue.valueLength(keyValue);
+            if (pageBytes > Limits.PAGE_BYTES_MAX && !found.isEmpty()) {
+                break;
+            }
+            found.add(keyValue);
+        }
+        count(pageBytes + count * KEY_BYTES);
+        return new Response.Page(ticket, batch.term(), batch.leaderId(), store.appliedIndex(), found, to - from);
+    }
+
+    private Response find(ApplyBatch batch, long ticket, List<byte[]> keys) {
+        List<byte[]> found = new ArrayList<>(keys.size());
+        long valueBytes = 0;
+        long keyBytes = 0;
+        for (int i = 0; i < keys.size() && valueBytes <= Limits.ANSWER_BYTES_MAX; i++) {
+            byte[] keyValue = store.find(keys.get(i));
+            found.add(keyValue);
+            valueBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
+            keyBytes += keys.get(i).length + Query.BESIDE_KEY_BYTES;
+        }
+        count(valueBytes + keyBytes);
+        budget.spend(keys.size() * KEY_BYTES);
+        return valueBytes > Limits.ANSWER_BYTES_MAX
+                ? new Response.Invalid(ticket, Limits.ANSWER_TOO_LARGE)
+                : new Reply(ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
+    }
+}

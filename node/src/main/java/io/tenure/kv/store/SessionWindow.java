@@ -1,0 +1,221 @@
+package io.tenure.kv.store;
+
+import io.tenure.model.Receipt;
+import io.tenure.model.Receipts;
+import io.tenure.model.SessionRecord;
+import java.util.List;
+
+/**
+ * The newest request numbers of one session and the log index of each: a ring that covers the numbers from the largest seen
+ * down. The upper end never goes back, not even when entries are truncated: what has once left the window stays "too
+ * old", since it could not be told from a number never used. Numbers go up to {@link Long#MAX_VALUE}, so loops over them
+ * count down from {@link #highest}.
+ */
+final class SessionWindow {
+    private static final int INITIAL_SLOTS = 16;
+
+    private final int window;
+    private final long forgottenUpTo;
+    /** Numbers up to here that are not found may have been written: the node that told of this session knew no more of them. */
+    private final long unknownUpTo;
+
+    private long[] indexBySlot;
+
+    /** By slot; null as long as no request had more to tell than that it is done. */
+    private Receipts receipts;
+    /** Whether a snapshot has that array: it is copied before it changes, so that ordering one copies nothing. */
+    private boolean isShared;
+
+    private long highest;
+    private long lastIndex;
+
+    /**
+     * Makes an empty window.
+     *
+     * @param forgottenUpTo an older window of the same session may have been evicted, with entries up to this index
+     */
+    SessionWindow(int window, long forgottenUpTo) {
+        this(window, forgottenUpTo, 0);
+    }
+
+    /**
+     * Makes the window that a snapshot tells of; of its indexes as many as fit. Whoever wrote it may have had a smaller window: the numbers
+     * below those that it lists stay unknown, however large this window is.
+     */
+    SessionWindow(int window, SessionRecord record) {
+        this(
+                window,
+                record.forgottenUpTo(),
+                Math.max(0, record.highest() - record.indexes().size()));
+        int count = Math.min(window, record.indexes().size());
+        if (count > indexBySlot.length) {
+            resize(Math.min(window, roundedUp(count)));
+        }
+        highest = record.highest();
+        lastIndex = record.lastIndex();
+        for (int below = 0; below < count; below++) {
+            indexBySlot[slot(highest - below)] = record.indexes().get(below);
+            keep(
+                    highest - below,
+                    record.receipts().isEmpty()
+                            ? Receipt.CHANGED
+                            : record.receipts().get(below));
+        }
+    }
+
+    private SessionWindow(int window, long forgottenUpTo, long unknownUpTo) {
+        this.window = window;
+        this.forgottenUpTo = forgottenUpTo;
+        this.unknownUpTo = unknownUpTo;
+        this.indexBySlot = new long[Math.min(INITIAL_SLOTS, window)];
+    }
+
+    /**
+     * What a snapshot at {@code index} holds of this: an index, or 0, for each number that can be judged here, and for no other. A session is held even if none of its requests up to there is in the window
+     * any more: its oldest numbers must stay "too old".
+     */
+    SessionRecord record(long id, long index) {
+        long judged = Math.min(window, highest - unknownUpTo);
+        long[] shared = indexBySlot;
+        long top = highest;
+        isShared = true;
+        List<Long> indexes = SessionRecord.listOf((int) judged, below -> {
+            long at = below < shared.length ? shared[(int) ((top - below) % shared.length)] : 0;
+            return at <= index ? at : 0;
+        });
+        Receipts kept = receipts;
+        List<Receipt> told = SessionRecord.listOf(
+                kept == null ? 0 : indexes.size(),
+                below -> indexes.get(below) == 0 ? Receipt.CHANGED : kept.get((int) ((top - below) % shared.length)));
+        return new SessionRecord(
+                id, Math.min(forgottenUpTo, index), highest, Math.min(lastIndex, index), indexes, told);
+    }
+
+    /** Log index of the request, 0 if it is not in the window or was never appended. */
+    long indexOf(long number) {
+        return number > highest || hasLeft(number) || number <= highest - indexBySlot.length
+                ? 0
+                : indexBySlot[slot(number)];
+    }
+
+    /** Of a request that has an index. */
+    Receipt receiptOf(long number) {
+        return receipts == null ? Receipt.CHANGED : receipts.get(slot(number));
+    }
+
+    private void keep(long number, Receipt receipt) {
+        if (receipts == null && receipt.kind() != Receipt.Kind.CHANGED) {
+            receipts = new Receipts(indexBySlot.length);
+        }
+        if (receipts != null) {
+            receipts.set(slot(number), receipt);
+        }
+    }
+
+    /** Whether the number, if it is not found, is so old that nothing is known of it. */
+    boolean isTooOld(long number) {
+        return number <= unknownUpTo || hasLeft(number);
+    }
+
+    private boolean hasLeft(long number) {
+        return number <= highest - window;
+    }
+
+    /** A number that is not found here may have been written up to here all the same; 0 if not. */
+    long forgottenUpTo() {
+        return forgottenUpTo;
+    }
+
+    /** What it takes of memory, in longs. */
+    int slots() {
+        return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
+    }
+
+    /** Largest log index of the session. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    void put(long number, long index, Receipt receipt) {
+        unshare();
+        lastIndex = Math.max(lastIndex, index);
+        if (number > highest) {
+            advance(number);
+        }
+        if (number > highest - indexBySlot.length) {
+            indexBySlot[slot(number)] = index;
+            keep(number, receipt);
+        } else if (!hasLeft(number)) {
+            resize(Math.min(window, roundedUp(highest - number + 1)));
+            indexBySlot[slot(number)] = index;
+            keep(number, receipt);
+        }
+    }
+
+    /**
+     * The entry at {@code index} is gone, as all are after {@code logEnd}: were this still said to reach further, its eviction would
+     * mark what later sessions have written as unknown.
+     */
+    void remove(long number, long index, long logEnd) {
+        lastIndex = Math.min(lastIndex, logEnd);
+        if (indexOf(number) == index) {
+            unshare();
+            indexBySlot[slot(number)] = 0;
+        }
+    }
+
+    private void unshare() {
+        if (isShared) {
+            indexBySlot = indexBySlot.clone();
+            receipts = receipts == null ? null : receipts.copy();
+            isShared = false;
+        }
+    }
+
+    /** Moves the upper end; grows rather than forget a number that is still in the window. */
+    private void advance(long number) {
+        long wanted = Math.min(window, number - oldestHeld() + 1);
+        if (wanted > indexBySlot.length) {
+            resize(Math.min(window, roundedUp(wanted)));
+        }
+        long cleared = Math.min(number - highest, indexBySlot.length);
+        for (long below = 0; below < cleared; below++) {
+            indexBySlot[slot(number - below)] = 0;
+        }
+        highest = number;
+    }
+
+    /** Smallest number with an index, or the next one if there is none. */
+    private long oldestHeld() {
+        for (long below = Math.min(indexBySlot.length, highest) - 1; below >= 0; below--) {
+            if (indexBySlot[slot(highest - below)] != 0) {
+                return highest - below;
+            }
+        }
+        return highest + 1;
+    }
+
+    private void resize(int slots) {
+        long[] old = indexBySlot;
+        int oldLength = old.length;
+        indexBySlot = new long[slots];
+        Receipts oldReceipts = receipts;
+        receipts = oldReceipts == null ? null : new Receipts(slots);
+        for (long below = 0; below < Math.min(oldLength, highest); below++) {
+            long number = highest - below;
+            indexBySlot[slot(number)] = old[(int) (number % oldLength)];
+            if (oldReceipts != null) {
+                keep(number, oldReceipts.get((int) (number % oldLength)));
+            }
+        }
+    }
+
+    private static int roundedUp(long slots) {
+        return (int) Math.min(
+                Integer.MAX_VALUE, Math.max(INITIAL_SLOTS, Long.highestOneBit(Math.max(1, slots - 1)) * 2));
+    }
+
+    private int slot(long number) {
+        return (int) (number % indexBySlot.length);
+    }
+}

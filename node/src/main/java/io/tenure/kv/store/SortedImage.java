@@ -1,0 +1,216 @@
+package io.tenure.kv.store;
+
+import io.tenure.model.SnapshotValues;
+import io.tenure.storage.entry.KeyOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The records of an image in the order of keys, sorted in small steps, as one that keeps a processor for a second delays
+ * every write on a small machine. The first steps take the places of all records out of the table, so that its writer need not keep
+ * buckets for long; the next ones find for each the range of keys that it belongs to; then all change places until each lies in its range,
+ * which is sorted when it is its turn.
+ */
+final class SortedImage implements SnapshotValues {
+    static final int BUCKETS_A_STEP = 64;
+    private static final int PLACES_A_STEP = 1 << 13;
+    private static final int RANGE_KEYS = 1 << 11;
+    private static final int SAMPLES_A_RANGE = 8;
+    private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
+
+    private enum Phase {
+        TAKE,
+        FIND_RANGES,
+        MOVE_TO_RANGES,
+        READ
+    }
+
+    private final KeyTable.Image image;
+    private final KeyOrder order;
+    private Phase phase = Phase.TAKE;
+    /** Places as the table has them, then with the number of the range before each. */
+    private final LongList places;
+    /** How far the phase is. */
+    private int done;
+
+    /** The first key of each range but the first one. */
+    private byte[][] bounds;
+    /** Where each range ends in {@link #places}. */
+    private int[] ends;
+    /** Up to here each range has what belongs there. */
+    private int[] filled;
+
+    private int range = -1;
+    private Sorted[] inOrder = {};
+    private int at = -1;
+
+    private final long[] ahead = new long[Slabs.GROUP];
+    /** Of no meaning; see {@link KeyTable#prefetch}. */
+    private int unusedLoads;
+
+    /** A record that is in its order. */
+    private static final class Sorted {
+        private final byte[] key;
+        private final long place;
+
+        private Sorted(byte[] key, long place) {
+            this.key = key;
+            this.place = place;
+        }
+    }
+
+    /** Makes one of a state whose log has its switch of formats there; 0 if it has none. */
+    SortedImage(KeyTable.Image image, long switchIndex) {
+        this.order = KeyOrder.ofSnapshot(switchIndex);
+        this.image = image;
+        this.places = image.newList();
+    }
+
+    @Override
+    public boolean prepare() {
+        switch (phase) {
+            case TAKE -> takeBuckets();
+            case FIND_RANGES -> findRanges();
+            case MOVE_TO_RANGES -> moveToRanges();
+            case READ -> {}
+        }
+        return phase != Phase.READ;
+    }
+
+    private void takeBuckets() {
+        for (int i = 0; i < BUCKETS_A_STEP; i++) {
+            long[] bucket = image.takeBucket();
+            if (bucket == null) {
+                chooseRanges();
+                begin(Phase.FIND_RANGES);
+                return;
+            }
+            for (long place : bucket) {
+                places.set(done++, place);
+            }
+        }
+    }
+
+    private void begin(Phase next) {
+        phase = next;
+        done = 0;
+    }
+
+    /** A sample tells about where the keys lie: those of a bucket lie anywhere. */
+    private void chooseRanges() {
+        int count = image.count();
+        int ranges = count / RANGE_KEYS + 1;
+        int every = Math.max(1, count / (ranges * SAMPLES_A_RANGE));
+        List<byte[]> sample = new ArrayList<>();
+        for (int next = 0; next < count; next += every) {
+            sample.add(image.key(places.get(next)));
+        }
+        sample.sort(order);
+        bounds = new byte[ranges - 1][];
+        Arrays.setAll(bounds, i -> sample.get((int) ((i + 1L) * sample.size() / ranges)));
+        ends = new int[ranges];
+    }
+
+    private void findRanges() {
+        int to = Math.min(done + PLACES_A_STEP, image.count());
+        for (; done < to; done++) {
+            prefetchAt(done);
+            long place = places.get(done);
+            int found = rangeOf(place);
+            places.set(done, ((long) found << Slabs.PLACE_BITS) | place);
+            ends[found]++;
+        }
+        if (done == image.count()) {
+            filled = new int[ends.length];
+            for (int i = 1; i < ends.length; i++) {
+                filled[i] = ends[i - 1];
+                ends[i] += ends[i - 1];
+            }
+            begin(Phase.MOVE_TO_RANGES);
+        }
+    }
+
+    /** Where a group of places begins, loads the keys of all of them together. */
+    private void prefetchAt(int first) {
+        int count = first % ahead.length == 0 ? Math.min(ahead.length, image.count() - first) : 0;
+        for (int i = 0; i < count; i++) {
+            ahead[i] = places.get(first + i) & PLACE;
+        }
+        for (int i = 0; i < count; i++) {
+            unusedLoads += image.slabOf(ahead[i])[image.offsetOf(ahead[i])];
+        }
+    }
+
+    /** Each exchange brings a place to its range; a range is left when it is full. */
+    private void moveToRanges() {
+        for (int moves = 0; moves < PLACES_A_STEP; moves++) {
+            while (filled[done] == ends[done]) {
+                done++;
+                if (done == ends.length) {
+                    begin(Phase.READ);
+                    return;
+                }
+            }
+            int from = filled[done];
+            long place = places.get(from);
+            int to = filled[(int) (place >>> Slabs.PLACE_BITS)]++;
+            places.set(from, places.get(to));
+            places.set(to, place);
+        }
+    }
+
+    /** The number of bounds that are not above the key. */
+    private int rangeOf(long place) {
+        byte[] slab = image.slabOf(place);
+        int offset = image.offsetOf(place);
+        int from = offset + Slabs.HEADER_BYTES;
+        int to = from + Slabs.keyLength(slab, offset);
+        int low = 0;
+        int high = bounds.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (order.compare(bounds[middle], slab, from, to) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    @Override
+    public boolean next() {
+        while (phase != Phase.READ) {
+            prepare();
+        }
+        at++;
+        while (at == inOrder.length && range + 1 < ends.length) {
+            sort(++range);
+            at = 0;
+        }
+        return at < inOrder.length;
+    }
+
+    private void sort(int next) {
+        int begin = next == 0 ? 0 : ends[next - 1];
+        inOrder = new Sorted[ends[next] - begin];
+        for (int i = 0; i < inOrder.length; i++) {
+            prefetchAt(begin + i);
+            long place = places.get(begin + i) & PLACE;
+            inOrder[i] = new Sorted(image.key(place), place);
+        }
+        places.forgetBefore(ends[next]);
+        Arrays.sort(inOrder, (a, b) -> order.compare(a.key, b.key));
+    }
+
+    @Override
+    public byte[] keyValue() {
+        return image.keyValue(inOrder[at].place);
+    }
+
+    @Override
+    public void close() {
+        image.close();
+    }
+}

@@ -1,0 +1,27 @@
+package io.tenure.kv.txn;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * A key that is present, at one point of a transaction. A value that comes from the {@link PendingState} is not held here, and is copied only
+ * if the response or the log entry needs it: a transaction may touch a thousand large values. Immutable.
+ */
+final class KeyState {
+    final long revision;
+
+    /** In cluster time; 0 if the key does not expire. */
+    final long deadlineMillis;
+
+    /** Whether the value starts with the one that the key has at the tip. */
+    final boolean keepsValue;
+
+    /** The rest of the value. */
+    final ByteString written;
+
+    KeyState(long revision, long deadlineMillis, boolean keepsValue, ByteString written) {
+        this.revision = revision;
+        this.deadlineMillis = deadlineMillis;
+        this.keepsValue = keepsValue;
+        this.written = written;
+    }
+}

@@ -1,0 +1,177 @@
+package io.tenure.kv.txn;
+
+import io.tenure.raft.Entry;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What lines that are not applied yet do to keys. Most are applied before anybody asks for their key, so a line that sets or deletes one
+ * is noted by the hash in its tag, and parsed only when a key of that hash is looked for. One thread.
+ */
+final class PendingKeys {
+    /** What one line leaves of one key. */
+    static final class Pending {
+        private final long index;
+        private final long keyHash;
+        /** The one before with this hash, of whichever key; null if there is none. */
+        private Pending older;
+        /** Null once it is parsed. */
+        private Entry line;
+
+        private Operation operation;
+        private byte[] keyValue;
+
+        /** The SET or DEL that decides the value: this one unless it is an EXPIRE; null if the store has the value. */
+        private Pending source;
+
+        private boolean isSourceKnown;
+        private boolean isApplied;
+
+        private Pending(long index, long keyHash) {
+            this.index = index;
+            this.keyHash = keyHash;
+        }
+
+        long index() {
+            return index;
+        }
+
+        /** Whether it only changes the expiry time of a key whose value is in the store. */
+        boolean renewsStoredKey() {
+            return source == null;
+        }
+
+        /** As a {@link KeyValue}, whose expiry time may be outdated; null if the key is absent or {@link #renewsStoredKey}. */
+        byte[] keyValue() {
+            return source != null && source.operation == Operation.SET ? source.keyValue : null;
+        }
+
+        /** In cluster time; 0 if the key does not expire. */
+        long deadlineMillis() {
+            return KeyValue.deadlineMillis(keyValue);
+        }
+
+        /** An applied change is left to the store. */
+        private Pending older() {
+            return older == null || older.isApplied ? null : older;
+        }
+
+        private void describe(Operation what, byte[] changed) {
+            operation = what;
+            keyValue = changed;
+            isSourceKnown = what != Operation.EXPIRE;
+            source = isSourceKnown ? this : null;
+        }
+
+        private boolean isOf(byte[] key) {
+            return KeyValue.hasKey(keyValue, key, 0, key.length);
+        }
+    }
+
+    private final LineParser parser = new LineParser();
+    private final Map<Long, Pending> newestByHash = new HashMap<>();
+    private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
+    private long unparsedBytes;
+
+    /** Changes that are noted. */
+    int size() {
+        return inLogOrder.size();
+    }
+
+    /** The size of the lines that {@link #newest} may have to parse. */
+    long unparsedBytes() {
+        return unparsedBytes;
+    }
+
+    /** Notes a line that is one SET or one DEL. */
+    void addLine(long index, Entry line) {
+        Pending added = new Pending(index, line.keyHash());
+        added.line = line;
+        unparsedBytes += line.length();
+        add(added);
+    }
+
+    /** Records a SET, DEL or EXPIRE of a line that is parsed already. */
+    void addChange(long index, Operation operation, byte[] keyValue) {
+        Pending added = new Pending(index, KeyValue.keyHash(keyValue));
+        added.describe(operation, keyValue);
+        add(added);
+    }
+
+    private void add(Pending added) {
+        added.older = newestByHash.put(added.keyHash, added);
+        inLogOrder.add(added);
+    }
+
+    /** Parses what {@link #newest} needs for this key. Returns false if the budget ran out first. */
+    boolean prepare(byte[] key, TurnBudget budget) {
+        for (Pending each = newestByHash.get(KeyHash.of(key)); each != null; each = each.older()) {
+            Entry line = each.line;
+            if (line != null) {
+                if (budget.isSpent() || !budget.finish(() -> parser.decodeSome(line))) {
+                    return false;
+                }
+                parse(each);
+                budget.spend(line.length());
+            }
+            if (each.isSourceKnown && each.isOf(key)) {
+                break;
+            }
+        }
+        return true;
+    }
+
+    /** The newest change of the key; null if there is none. */
+    Pending newest(byte[] key) {
+        Pending newest = firstOf(key, newestByHash.get(KeyHash.of(key)));
+        if (newest != null && !newest.isSourceKnown) {
+            Pending before = newest;
+            while (before != null && !before.isSourceKnown) {
+                before = firstOf(key, before.older());
+            }
+            newest.source = before == null ? null : before.source;
+            newest.isSourceKnown = true;
+        }
+        return newest;
+    }
+
+    private Pending firstOf(byte[] key, Pending from) {
+        for (Pending each = from; each != null; each = each.older()) {
+            if (each.line != null) {
+                parse(each);
+            }
+            if (each.isOf(key)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    private void parse(Pending pending) {
+        parser.parse(pending.line);
+        pending.describe(parser.change(), KeyValue.stamp(parser.keyValue(), pending.index, parser.deadlineMillis()));
+        dropLine(pending);
+    }
+
+    private void dropLine(Pending pending) {
+        unparsedBytes -= pending.line == null ? 0 : pending.line.length();
+        pending.line = null;
+    }
+
+    /** Forgets what lines up to this one do. */
+    void forgetUpTo(long index) {
+        while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
+            Pending oldest = inLogOrder.remove();
+            dropLine(oldest);
+            oldest.isApplied = true;
+            oldest.older = null;
+            newestByHash.remove(oldest.keyHash, oldest);
+        }
+    }
+}

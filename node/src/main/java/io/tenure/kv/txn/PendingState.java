@@ -1,0 +1,169 @@
+package io.tenure.kv.txn;
+
+import com.google.protobuf.ByteString;
+import io.tenure.kv.store.Deadlines;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.PendingKeys.Pending;
+import io.tenure.raft.Entry;
+import io.tenure.raft.RaftLog;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The keys as they will be once all of a leader's log is applied: the store, and over it what the lines beyond it do. Those are read only when
+ * a transaction asks or keys expire; else plain SETs pay nothing. The applier goes on meanwhile, but only with keys that are answered from here. Good for one
+ * leadership, in which the log is never cut. Confined to the raft agent's thread.
+ */
+public final class PendingState {
+    private static final int CHANGES_MAX = 1_000_000;
+
+    /** So little is parsed on demand, without preparation. */
+    private static final long UNPREPARED_BYTES_MAX = 256 << 10;
+
+    private final RaftLog log;
+    private final StateMachine store;
+    private final TurnBudget budget;
+    private final LineParser parser = new LineParser();
+
+    private final PendingKeys pending = new PendingKeys();
+
+    private long appliedIndex;
+    private long readIndex;
+    private long switchIndex;
+
+    /** Of a log that keeps in memory all that {@code store} has not applied. Its work is charged to {@code budget}. */
+    public PendingState(RaftLog log, StateMachine store, TurnBudget budget) {
+        this.budget = budget;
+        this.log = log;
+        this.store = store;
+    }
+
+    /**
+     * Does the parsing that {@link #catchUp} and a look at these keys would need, so that they are quick. Returns false if the turn's
+     * budget ran out first; the next call continues.
+     */
+    public boolean prepare(List<ByteString> keys) {
+        if (!readAppended(true)) {
+            return false;
+        }
+        return pending.unparsedBytes() <= UNPREPARED_BYTES_MAX
+                || keys.stream().allMatch(key -> pending.prepare(key.toByteArray(), budget));
+    }
+
+    /** Whether {@link #catchUp} and a look at any key are quick without {@link #prepare}. */
+    public boolean isPrepared() {
+        return readAppended(true) && pending.unparsedBytes() <= UNPREPARED_BYTES_MAX;
+    }
+
+    /** Reads what was appended since the last time; false if nothing can be judged before more is applied. */
+    public boolean catchUp() {
+        readAppended(false);
+        return readIndex == log.lastIndex()
+                && pending.size() < CHANGES_MAX
+                && appliedIndex >= log.base().index();
+    }
+
+    /** Returns false if it has paused for the budget. */
+    private boolean readAppended(boolean mayPause) {
+        forgetApplied();
+        if (appliedIndex < log.base().index()) {
+            return true;
+        }
+        switchIndex = Math.max(switchIndex, store.switchIndex());
+        for (readIndex = Math.max(readIndex, appliedIndex); readIndex < log.lastIndex() && readsOn(); readIndex++) {
+            Entry entry = log.entry(readIndex + 1);
+            if (Operation.SET.begins(entry) || Operation.DEL.begins(entry)) {
+                pending.addLine(readIndex + 1, entry);
+            } else if (mayPause && (budget.isSpent() || !budget.finish(() -> parser.decodeSome(entry)))) {
+                return false;
+            } else {
+                readChanges(readIndex + 1, entry);
+            }
+        }
+        return true;
+    }
+
+    /** Not beyond the format upgrade until the store has that: only the store knows the keys from before. */
+    private boolean readsOn() {
+        return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
+    }
+
+    /** Leaves to the store what that has by now. */
+    public void forgetApplied() {
+        appliedIndex = store.appliedIndex();
+        pending.forgetUpTo(appliedIndex);
+    }
+
+    /** Whether the log has the switch of formats, applied or not. */
+    public boolean hasSwitch() {
+        return switchIndex > 0;
+    }
+
+    /**
+     * A key at the tip.
+     *
+     * @param state null if it is absent
+     * @param index of the newest line that touches it, deletions included; 0 if the store has that
+     */
+    record Found(KeyState state, long index) {}
+
+    /** Looks a key up, without its value. */
+    Found find(byte[] key) {
+        Pending found = pending.newest(key);
+        byte[] keyValue = isStored(found) ? store.findStamped(key) : found.keyValue();
+        long index = found == null ? 0 : found.index();
+        if (keyValue == null) {
+            return new Found(null, index);
+        }
+        long deadlineMillis = found == null ? KeyValue.deadlineMillis(keyValue) : found.deadlineMillis();
+        return new Found(new KeyState(KeyValue.revision(keyValue), deadlineMillis, true, ByteString.EMPTY), index);
+    }
+
+    private static boolean isStored(Pending found) {
+        return found == null || found.renewsStoredKey();
+    }
+
+    /** The value of a key that is present. Nobody may change its array. */
+    ByteBuffer value(byte[] key) {
+        Pending found = pending.newest(key);
+        byte[] keyValue = isStored(found) ? store.find(key) : found.keyValue();
+        budget.spend(keyValue.length);
+        return ByteBuffer.wrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
+    }
+
+    /** The length of the value of a key that is present, in bytes. */
+    int valueLength(byte[] key) {
+        Pending found = pending.newest(key);
+        return isStored(found) ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
+    }
+
+    /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
+    public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
+        KeyState found = find(key).state();
+        return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == Deadlines.NONE;
+    }
+
+    /** Whether the key is there with a deadline that has come. */
+    public boolean isOverdue(ByteString key, long nowMillis) {
+        KeyState found = find(key.toByteArray()).state();
+        return found != null && found.deadlineMillis != Deadlines.NONE && found.deadlineMillis <= nowMillis;
+    }
+
+    private void readChanges(long index, Entry entry) {
+        parser.parse(entry);
+        if (parser.operation() == Operation.FORMAT) {
+            // Nothing is judged before this is applied, and with it all before.
+            switchIndex = index;
+            pending.forgetUpTo(index);
+        }
+        for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
+            byte[] changed = KeyValue.stamp(parser.keyValue(), index, parser.deadlineMillis());
+            pending.addChange(index, parser.change(), changed);
+            budget.spend(TurnBudget.ITEM_BYTES + changed.length);
+        }
+    }
+}

@@ -1,0 +1,380 @@
+package io.tenure.kv.txn;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.kv.store.DataMemory;
+import io.tenure.model.TxnResult;
+import io.tenure.model.VersionedValue;
+import io.tenure.protocol.Decimals;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Change;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.Operation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One transaction, played on the {@link PendingState} without changing it: what its client is told, and what the log is to say. */
+public final class TransactionEvaluator {
+
+    /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
+    private static final long RENEWED_BYTES_MAX = 64 << 20;
+
+    /** A step takes about as long as encoding so many bytes. */
+    private static final int STEP_WORK_BYTES = 512;
+
+    /** A key that a step has changed. */
+    private static final class Draft {
+        private final boolean wasPresent;
+        private final long deadlineBefore;
+        private KeyState after;
+
+        private Draft(KeyState before) {
+            wasPresent = before != null;
+            deadlineBefore = deadline(before);
+        }
+
+        /** What the log has to say of the key; null if it ends as it began. */
+        private Operation operation() {
+            if (revision(after) == VersionedValue.OWN_REVISION) {
+                return Operation.SET;
+            }
+            if (after == null) {
+                return wasPresent ? Operation.DEL : null;
+            }
+            return after.deadlineMillis == deadlineBefore ? null : Operation.EXPIRE;
+        }
+    }
+
+    private final TransactionRequest request;
+    private final PendingState pendingState;
+    private final int valueBytesMax;
+    private final long nowMillis;
+    private final Map<ByteString, Draft> drafts = new LinkedHashMap<>();
+    private final List<Change> changes = new ArrayList<>(1);
+    private final List<TxnResult.Step> steps;
+
+    /** Null until {@link #proceed} has finished. */
+    private TxnResult verdict;
+
+    private long restsOnIndex;
+    private long answerBytes;
+
+    /** A condition and its step are mostly of one key. */
+    private ByteString foundKey;
+
+    private KeyState found;
+
+    /** Prepares to evaluate a well-formed request by a tip that has caught up; its deadlines count from {@code nowMillis} of cluster time. */
+    public TransactionEvaluator(
+            TransactionRequest request, PendingState pendingState, int valueBytesMax, long nowMillis) {
+        this.nowMillis = nowMillis;
+        this.request = request;
+        this.pendingState = pendingState;
+        this.valueBytesMax = valueBytesMax;
+        steps = new ArrayList<>(request.getStepsCount());
+    }
+
+    /**
+     * Evaluates the transaction, and returns false if the budget ran out first. The next call continues, and nothing may be appended to
+     * the log in between. The other methods are valid once this has returned true.
+     */
+    public boolean proceed(TurnBudget budget) throws TooLargeException {
+        verdict = judge(budget);
+        return verdict != null;
+    }
+
+    public TxnResult verdict() {
+        return verdict;
+    }
+
+    /** What becomes of each key in the end; none if it does not hold. */
+    public List<Change> changes() {
+        return changes;
+    }
+
+    /** Whether it needs a line: for its changes, or so that no other copy of it can make any. */
+    public boolean needsLine() {
+        return !changes.isEmpty() || (request.getResent() && !onlyReads());
+    }
+
+    /** The newest line that the verdict depends on; 0 if all of them are applied. */
+    public long restsOnIndex() {
+        return restsOnIndex;
+    }
+
+    /** What the values and the first deadlines that it sets take of memory; 0 if it sets none. */
+    public long addedBytes(DataMemory memory) {
+        long bytes = deadlineBytes(memory);
+        for (Change change : changes) {
+            if (change.operation() == Operation.SET) {
+                bytes += memory.addedBytes(
+                        KeyValue.keyLength(change.keyValue()), KeyValue.valueLength(change.keyValue()));
+            }
+        }
+        return bytes;
+    }
+
+    /** Whether its keys take more memory afterwards than before. */
+    public boolean grows(DataMemory memory) {
+        long bytes = deadlineBytes(memory);
+        for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
+            Draft draft = each.getValue();
+            ByteString key = each.getKey();
+            bytes += draft.after == null ? 0 : memory.addedBytes(key.size(), length(key, draft.after));
+            bytes -= draft.wasPresent ? memory.addedBytes(key.size(), pendingState.valueLength(key.toByteArray())) : 0;
+        }
+        return bytes > 0;
+    }
+
+    private long deadlineBytes(DataMemory memory) {
+        long bytes = 0;
+        for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
+            Draft draft = each.getValue();
+            if (draft.deadlineBefore == 0 && deadline(draft.after) != 0) {
+                bytes += memory.deadlineBytes(each.getKey().size());
+            }
+        }
+        return bytes;
+    }
+
+    private boolean onlyReads() {
+        return request.getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET);
+    }
+
+    private boolean isSettled() {
+        return needsLine() || onlyReads();
+    }
+
+    private TxnResult judge(TurnBudget budget) throws TooLargeException {
+        int failedAt = steps.isEmpty() ? firstFailing(request.getConditionsList()) : -1;
+        if (failedAt >= 0) {
+            return failed(failedAt, request.getConditions(failedAt).getKey());
+        }
+        while (steps.size() < request.getStepsCount()) {
+            KeyStep step = request.getSteps(steps.size());
+            TxnResult.Step taken = take(step);
+            if (taken == null) {
+                return failed(request.getConditionsCount() + steps.size(), step.getKey());
+            }
+            steps.add(taken);
+            budget.spend(STEP_WORK_BYTES + step.getKey().size());
+            if (budget.isSpent() && steps.size() < request.getStepsCount()) {
+                return null;
+            }
+        }
+        checkSize();
+        drafts.forEach(this::addChange);
+        return new TxnResult(true, !changes.isEmpty(), isSettled(), false, 0, null, steps, nowMillis);
+    }
+
+    private TxnResult failed(int at, ByteString key) {
+        KeyState present = pendingState.find(key.toByteArray()).state();
+        return new TxnResult(false, false, isSettled(), false, at, version(key, present), List.of(), nowMillis);
+    }
+
+    /** Its place; -1 if all hold. */
+    private int firstFailing(List<KeyCondition> conditions) {
+        for (int i = 0; i < conditions.size(); i++) {
+            if (!holds(conditions.get(i), find(conditions.get(i).getKey()))) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private boolean holds(KeyCondition condition, KeyState state) {
+        return switch (condition.getTestCase()) {
+            case PRESENT -> condition.getPresent() == (state != null);
+            case VALUE ->
+                state != null
+                        && condition.getValue().size() == length(condition.getKey(), state)
+                        && condition.getValue().equals(value(condition.getKey(), state));
+            case REVISION -> revision(state) == condition.getRevision();
+            case REVISION_AT_MOST -> revision(state) <= condition.getRevisionAtMost();
+            case DEADLINE_MILLIS -> deadline(state) == condition.getDeadlineMillis();
+            case EXPIRES_WITHIN_MILLIS ->
+                deadline(state) != 0 && deadline(state) - nowMillis < condition.getExpiresWithinMillis();
+            case OUTLASTS_MILLIS -> deadline(state) == 0 || deadline(state) - nowMillis > condition.getOutlastsMillis();
+            case REVISION_NOT -> revision(state) != condition.getRevisionNot();
+            case TEST_NOT_SET -> throw new IllegalArgumentException("a condition without a test");
+        };
+    }
+
+    /** Null if the transaction fails by it. */
+    private TxnResult.Step take(KeyStep step) throws TooLargeException {
+        boolean isSkipped = firstFailing(step.getConditionsList()) >= 0;
+        KeyState before = find(step.getKey());
+        VersionedValue previous = step.getReturnPrevious() ? version(step.getKey(), before) : null;
+        String sum = isSkipped ? "" : sum(step, before);
+        answerBytes += (previous == null ? 0 : previous.bytes()) + (sum == null ? 0 : sum.length());
+        if (answerBytes > Limits.ANSWER_BYTES_MAX) {
+            throw new TooLargeException(Limits.ANSWER_TOO_LARGE);
+        }
+        if (isSkipped || sum == null) {
+            return isSkipped || step.getSkipIfNoSum()
+                    ? new TxnResult.Step(true, false, revision(before), deadline(before), 0, "", previous)
+                    : null;
+        }
+        KeyState after = after(step, before, sum);
+        if (after != before) {
+            drafts.computeIfAbsent(step.getKey(), unused -> new Draft(before)).after = after;
+        }
+        long number = switch (step.getKind()) {
+            case ADD -> Long.parseLong(sum);
+            case GET, APPEND -> length(step.getKey(), after);
+            default -> 0;
+        };
+        String decimal = step.getKind() == StepKind.ADD_DECIMAL ? sum : "";
+        return new TxnResult.Step(false, after != before, revision(after), deadline(after), number, decimal, previous);
+    }
+
+    private String sum(KeyStep step, KeyState before) {
+        if (step.getKind() != StepKind.ADD && step.getKind() != StepKind.ADD_DECIMAL) {
+            return "";
+        }
+        if (length(step.getKey(), before) > Decimals.CHARS_MAX) {
+            return null;
+        }
+        ByteString number = before == null ? null : value(step.getKey(), before);
+        return step.getKind() == StepKind.ADD
+                ? Sums.whole(number, step.getAmount())
+                : Sums.decimal(number, step.getValue());
+    }
+
+    /** The key after the step: null if it is absent, the same object if nothing changes. */
+    private KeyState after(KeyStep step, KeyState before, String sum) throws TooLargeException {
+        long deadline = nextDeadline(step, deadline(before));
+        if (deadline < 0) {
+            return null;
+        }
+        ByteString key = step.getKey();
+        return switch (step.getKind()) {
+            case GET -> before;
+            case DELETE -> null;
+            case SET -> written(key, false, step.getValue(), deadline);
+            case ADD, ADD_DECIMAL -> written(key, false, ByteString.copyFromUtf8(sum), deadline(before));
+            case APPEND ->
+                before == null
+                        ? written(key, false, step.getValue(), 0)
+                        : written(
+                                key, before.keepsValue, before.written.concat(step.getValue()), before.deadlineMillis);
+            case EXPIRE ->
+                before == null || deadline == before.deadlineMillis
+                        ? before
+                        : new KeyState(before.revision, deadline, before.keepsValue, before.written);
+            case STEP_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a step of no kind");
+        };
+    }
+
+    /** 0 for none, -1 for one that does not lie ahead. */
+    private long nextDeadline(KeyStep step, long present) throws TooLargeException {
+        if (!step.hasMillisFromNow() && !(step.hasMillisLater() && present > 0)) {
+            return 0;
+        }
+        long from = step.hasMillisFromNow() ? nowMillis : present;
+        long millis = step.hasMillisFromNow() ? step.getMillisFromNow() : step.getMillisLater();
+        if (millis > Long.MAX_VALUE - from) {
+            throw new TooLargeException("the expiry time is later than the maximum of " + Long.MAX_VALUE + " ms");
+        }
+        boolean isNoSooner = step.hasMillisLater() && millis >= 0;
+        return isNoSooner || from + millis > nowMillis ? from + millis : -1;
+    }
+
+    private KeyState written(ByteString key, boolean keepsValue, ByteString bytes, long deadlineMillis)
+            throws TooLargeException {
+        KeyState state = new KeyState(VersionedValue.OWN_REVISION, deadlineMillis, keepsValue, bytes);
+        int length = length(key, state);
+        if (length > valueBytesMax) {
+            throw new TooLargeException(
+                    "the value would have " + length + " bytes; at most " + valueBytesMax + " are allowed");
+        }
+        return state;
+    }
+
+    private KeyState find(ByteString key) {
+        Draft draft = drafts.get(key);
+        if (draft != null) {
+            return draft.after;
+        }
+        if (!key.equals(foundKey)) {
+            PendingState.Found atTip = pendingState.find(key.toByteArray());
+            restsOnIndex = Math.max(restsOnIndex, atTip.index());
+            foundKey = key;
+            found = atTip.state();
+        }
+        return found;
+    }
+
+    private void addChange(ByteString key, Draft draft) {
+        Operation operation = draft.operation();
+        if (operation != null) {
+            ByteString value = operation.hasValue() ? value(key, draft.after) : ByteString.EMPTY;
+            byte[] made = KeyValue.withRoom(key.size(), value.size());
+            key.copyTo(made, KeyValue.keyStart());
+            value.copyTo(made, KeyValue.valueStart(made));
+            changes.add(new Change(operation, KeyValue.stamp(made, revision(draft.after), deadline(draft.after))));
+        }
+    }
+
+    private void checkSize() throws TooLargeException {
+        long writtenBytes = 0;
+        long renewedBytes = 0;
+        for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
+            Operation operation = each.getValue().operation();
+            int length = operation == null ? 0 : length(each.getKey(), each.getValue().after);
+            writtenBytes += (operation == null ? 0 : each.getKey().size()) + (operation == Operation.SET ? length : 0);
+            renewedBytes += operation == Operation.EXPIRE ? length : 0;
+        }
+        if (writtenBytes > valueBytesMax + Limits.KEY_BYTES_MAX) {
+            throw tooMuch("writes", (long) valueBytesMax + Limits.KEY_BYTES_MAX);
+        }
+        if (renewedBytes > RENEWED_BYTES_MAX) {
+            throw tooMuch("changes the TTL of", RENEWED_BYTES_MAX);
+        }
+    }
+
+    private static TooLargeException tooMuch(String does, long bytesMax) {
+        return new TooLargeException(
+                "the transaction " + does + " more than " + bytesMax + " bytes of keys and values; split it");
+    }
+
+    private VersionedValue version(ByteString key, KeyState state) {
+        if (state == null) {
+            return VersionedValue.ABSENT;
+        }
+        ByteBuffer value = state.keepsValue && state.written.isEmpty()
+                ? pendingState.value(key.toByteArray())
+                : ByteBuffer.wrap(value(key, state).toByteArray());
+        return new VersionedValue(value, state.revision, state.deadlineMillis);
+    }
+
+    private ByteString value(ByteString key, KeyState state) {
+        return state.keepsValue
+                ? UnsafeByteOperations.unsafeWrap(pendingState.value(key.toByteArray()))
+                        .concat(state.written)
+                : state.written;
+    }
+
+    /** Of the value, in bytes; 0 if the key is absent. */
+    private int length(ByteString key, KeyState state) {
+        return state == null
+                ? 0
+                : (state.keepsValue ? pendingState.valueLength(key.toByteArray()) : 0) + state.written.size();
+    }
+
+    private static long revision(KeyState state) {
+        return state == null ? 0 : state.revision;
+    }
+
+    private static long deadline(KeyState state) {
+        return state == null ? 0 : state.deadlineMillis;
+    }
+}

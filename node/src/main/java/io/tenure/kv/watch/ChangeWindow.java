@@ -1,0 +1,168 @@
+package io.tenure.kv.watch;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.model.KeyInterval;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.raft.Entry;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+
+/** What a stretch of committed entries does to keys, parsed once for all watchers. */
+final class ChangeWindow {
+    /** Of an answer, unless one entry alone has more. */
+    private static final int ANSWER_BYTES_MAX = 256 << 10;
+
+    private static final int OVERHEAD_BYTES = 100;
+
+    /** A key is set, or deleted. */
+    private static final class KeyChange {
+        private final long index;
+        private final byte[] key;
+        /** Null for a deletion. */
+        private final byte[] keyValue;
+
+        private KeyChange(long index, byte[] key, byte[] keyValue) {
+            this.index = index;
+            this.key = key;
+            this.keyValue = keyValue;
+        }
+
+        private int bytes() {
+            return OVERHEAD_BYTES + key.length + (keyValue == null ? 0 : keyValue.length);
+        }
+
+        private KeyState.Builder onTheWire() {
+            KeyVersion.Builder version = KeyVersion.newBuilder().setRevision(index);
+            if (keyValue != null) {
+                version.setValue(UnsafeByteOperations.unsafeWrap(
+                        keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue)));
+            }
+            return KeyState.newBuilder()
+                    .setKey(UnsafeByteOperations.unsafeWrap(key))
+                    .setVersion(version);
+        }
+    }
+
+    private final LineParser parser = new LineParser();
+    private final List<KeyChange> changes = new ArrayList<>();
+    private final PrefixHashes prefixes = new PrefixHashes(at -> changes.get(at).key);
+    private long baseIndex;
+    private long lastIndex;
+    private long bytes;
+
+    /** It has the entries after this one. */
+    long baseIndex() {
+        return baseIndex;
+    }
+
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    /** Is empty, and goes on after {@code index}. */
+    void reset(long index) {
+        changes.clear();
+        prefixes.clear();
+        bytes = 0;
+        baseIndex = index;
+        lastIndex = index;
+    }
+
+    /** Does the long part of {@link #add} for this entry. Returns false if the budget ran out first; the next call continues. */
+    boolean prepare(Entry entry, TurnBudget budget) {
+        return !budget.isSpent()
+                && (entry.length() <= LineParser.STEP_BYTES || budget.finish(() -> parser.decodeSome(entry)));
+    }
+
+    /** Takes the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
+    void add(Entry entry, Consumer<byte[]> changed) {
+        parser.parse(entry);
+        for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
+            if (parser.change() != Operation.EXPIRE) {
+                byte[] keyValue = parser.keyValue();
+                KeyChange change = new KeyChange(
+                        lastIndex + 1, KeyValue.keyBytes(keyValue), parser.change() == Operation.SET ? keyValue : null);
+                changes.add(change);
+                bytes += change.bytes();
+                changed.accept(change.key);
+            }
+        }
+        lastIndex++;
+    }
+
+    /** Lets the oldest entries go if it has more than that; many at once, as all others move. */
+    void trim(long bytesMax) {
+        if (bytes <= bytesMax) {
+            return;
+        }
+        int count = 0;
+        while (bytes > bytesMax * 3 / 4) {
+            KeyChange oldest = changes.get(count++);
+            bytes -= oldest.bytes();
+            baseIndex = oldest.index;
+        }
+        changes.subList(0, count).clear();
+        prefixes.clear();
+    }
+
+    /** The next changes for a poll that has come to {@link #baseIndex} at least, which it passes. */
+    WatchReply take(Poll poll) {
+        List<KeyChange> found = new ArrayList<>();
+        long upTo = Math.min(lastIndex, poll.untilIndex);
+        long foundBytes = 0;
+        IntUnaryOperator nextNear = nextNear(poll.span);
+        for (int at = nextNear.applyAsInt(firstAfter(poll.searchedIndex));
+                at < changes.size() && changes.get(at).index <= upTo;
+                at = nextNear.applyAsInt(at + 1)) {
+            KeyChange change = changes.get(at);
+            if (poll.span.contains(change.key)) {
+                found.add(change);
+                foundBytes += change.bytes();
+                if (foundBytes > ANSWER_BYTES_MAX && change.index > found.get(0).index) {
+                    upTo = change.index - 1;
+                }
+            }
+        }
+        poll.passTo(upTo);
+        WatchReply.Builder reply = WatchReply.newBuilder();
+        for (KeyChange change : found) {
+            if (change.index <= upTo) {
+                reply.addChanges(change.onTheWire());
+            }
+        }
+        return reply.build();
+    }
+
+    /** From a place to the next one, itself included, whose key may be in the span. */
+    private IntUnaryOperator nextNear(KeyInterval span) {
+        int length = span.prefixLength();
+        return from -> prefixes.next(span.start(), length, from, changes.size());
+    }
+
+    /** Changes that it has after that index. */
+    int countAfter(long index) {
+        return changes.size() - firstAfter(index);
+    }
+
+    private int firstAfter(long index) {
+        int low = 0;
+        int high = changes.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (changes.get(middle).index <= index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}

@@ -1,0 +1,79 @@
+package io.tenure.kv.watch;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Polls that have seen all there is, by the prefix that the keys of their span share. So a change costs a lookup for each length of
+ * prefix that is watched, and a comparison for each poll whose prefix it has.
+ */
+final class IdlePolls {
+    private final TreeMap<Integer, Map<ByteBuffer, Set<Poll>>> byLength = new TreeMap<>();
+
+    private final Set<Poll> bounded = new LinkedHashSet<>();
+
+    void add(Poll poll) {
+        if (poll.untilIndex != Long.MAX_VALUE) {
+            bounded.add(poll);
+        }
+        ByteBuffer prefix = prefixOf(poll);
+        byLength.computeIfAbsent(prefix.remaining(), unused -> new HashMap<>())
+                .computeIfAbsent(prefix, unused -> new LinkedHashSet<>())
+                .add(poll);
+    }
+
+    /** Whether it was here. */
+    boolean remove(Poll poll) {
+        ByteBuffer prefix = prefixOf(poll);
+        Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());
+        Set<Poll> polls = byPrefix == null ? null : byPrefix.get(prefix);
+        if (polls == null || !polls.remove(poll)) {
+            return false;
+        }
+        bounded.remove(poll);
+        if (polls.isEmpty()) {
+            byPrefix.remove(prefix);
+        }
+        if (byPrefix.isEmpty()) {
+            byLength.remove(prefix.remaining());
+        }
+        return true;
+    }
+
+    boolean isEmpty() {
+        return byLength.isEmpty();
+    }
+
+    /** How many lookups a change costs. */
+    int prefixLengths() {
+        return byLength.size();
+    }
+
+    /** Those whose span may have the key, in a list of their own. */
+    List<Poll> near(byte[] key) {
+        List<Poll> found = new ArrayList<>();
+        byLength.forEach((length, byPrefix) -> {
+            if (length <= key.length) {
+                found.addAll(byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of()));
+            }
+        });
+        return found;
+    }
+
+    /** Those that want nothing beyond that index, in a list of their own. */
+    List<Poll> endingBy(long index) {
+        return bounded.isEmpty()
+                ? List.of()
+                : bounded.stream().filter(poll -> poll.untilIndex <= index).toList();
+    }
+
+    private static ByteBuffer prefixOf(Poll poll) {
+        return ByteBuffer.wrap(poll.span.start(), 0, poll.span.prefixLength());
+    }
+}

@@ -1,0 +1,40 @@
+package io.tenure.kv.watch;
+
+import io.tenure.model.KeyInterval;
+import io.tenure.protocol.proto.WatchRequest;
+import java.util.concurrent.TimeUnit;
+
+/** One request for changes, until it is answered. */
+final class Poll {
+    private static final int OVERHEAD_BYTES = 512;
+
+    final long number;
+    final KeyInterval span;
+    final long afterIndex;
+    final long untilIndex;
+    final long dueNanos;
+    final Watcher watcher;
+
+    /** Up to here the log has been searched for it. */
+    long searchedIndex;
+
+    Poll(long number, KeyInterval span, WatchRequest request, long now, Watcher watcher) {
+        this.number = number;
+        this.span = span;
+        this.watcher = watcher;
+        afterIndex = request.getAfterIndex();
+        untilIndex = request.getUntilIndex() == 0 ? Long.MAX_VALUE : request.getUntilIndex();
+        dueNanos = now + TimeUnit.MILLISECONDS.toNanos(request.getWaitMillis());
+        searchedIndex = afterIndex;
+    }
+
+    /** There is nothing more for it up to {@code index}. */
+    void passTo(long index) {
+        searchedIndex = Math.max(searchedIndex, Math.min(index, untilIndex));
+    }
+
+    /** What it takes of memory. */
+    int bytes() {
+        return OVERHEAD_BYTES + span.bytes();
+    }
+}

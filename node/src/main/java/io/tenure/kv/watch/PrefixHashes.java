@@ -1,0 +1,58 @@
+package io.tenure.kv.watch;
+
+import io.tenure.storage.entry.KeyHash;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/**
+ * For a list of keys that grows, the hashes of their prefixes, by the lengths that are asked for. Every watcher looks through all changes since
+ * it asked last; if that meant comparing keys, a thousand who are late once would take so long that they never caught up.
+ */
+final class PrefixHashes {
+    /** Each takes four bytes a key. Prefixes of further lengths are looked for in all keys. */
+    private static final int LENGTHS_MAX = 8;
+
+    /** Of the first so many keys. */
+    private static final class Hashes {
+        private int[] values = new int[0];
+        private int count;
+    }
+
+    private final Map<Integer, Hashes> byLength = new HashMap<>();
+    private final IntFunction<byte[]> keyAt;
+
+    PrefixHashes(IntFunction<byte[]> keyAt) {
+        this.keyAt = keyAt;
+    }
+
+    /** The keys have moved, or are gone. */
+    void clear() {
+        byLength.clear();
+    }
+
+    /** The first place in {@code from} to {@code to} whose key may begin with so many bytes of {@code prefix}; else {@code to}. */
+    int next(byte[] prefix, int length, int from, int to) {
+        if (length == 0 || (byLength.size() == LENGTHS_MAX && !byLength.containsKey(length))) {
+            return from;
+        }
+        Hashes hashes = byLength.computeIfAbsent(length, unused -> new Hashes());
+        if (hashes.values.length < to) {
+            hashes.values = Arrays.copyOf(hashes.values, to + to / 2);
+        }
+        for (; hashes.count < to; hashes.count++) {
+            hashes.values[hashes.count] = hash(keyAt.apply(hashes.count), length);
+        }
+        int wanted = hash(prefix, length);
+        int at = from;
+        while (at < to && hashes.values[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int hash(byte[] key, int length) {
+        return (int) KeyHash.of(key, 0, Math.min(key.length, length));
+    }
+}

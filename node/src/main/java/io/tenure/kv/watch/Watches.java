@@ -1,0 +1,358 @@
+package io.tenure.kv.watch;
+
+import io.tenure.model.HistoryFeed;
+import io.tenure.model.KeyInterval;
+import io.tenure.model.StoreReader;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.raft.Entry;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Stage;
+import io.tenure.stage.TurnBudget;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Answers requests for changes. Recent ones come from memory, older ones from the log files, one read serving all that stand within it.
+ * A poll is in one of four places: to be searched for, behind what memory has, held back as its watcher does not read, or idle.
+ * Each answer says up to where all is told, so no mark of progress can overtake a change. Confined to the network thread.
+ */
+public final class Watches {
+
+    private static final long POLL_BYTES_MAX = 8 << 20;
+
+    /** Heartbeats share the thread. Work is counted in bytes that are copied, and in what takes as long. */
+    private static final long WORK_A_TURN = 2 << 20;
+
+    private static final long COMPARISON_WORK = 16;
+    private static final long KEY_WORK = 256;
+    private static final long POLL_WORK = 1024;
+
+    /** After so long without a poll, entries are parsed no more. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Before the files are asked again for what was not durable, or a watcher whether it has room. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final HistoryFeed feed;
+    private final StoreReader store;
+    private final Clock clock;
+    private final BooleanSupplier isCurrent;
+
+    /** Limits parsing, which takes ten times longer for some bytes than for others. */
+    private final TurnBudget parsing;
+
+    private final ChangeWindow recent = new ChangeWindow();
+    private final ChangeWindow fromFiles = new ChangeWindow();
+    private final TreeSet<Poll> all =
+            new TreeSet<>(Comparator.<Poll>comparingLong(poll -> poll.dueNanos).thenComparingLong(poll -> poll.number));
+    private final ArrayDeque<Poll> toSearch = new ArrayDeque<>();
+    private final Set<Poll> behind = new LinkedHashSet<>();
+    private final Set<Poll> heldBack = new LinkedHashSet<>();
+    private final IdlePolls idle = new IdlePolls();
+
+    private boolean isFollowing;
+    private long polledNanos;
+    private long polls;
+    private long work;
+    private long releaseAtNanos;
+    /** Applied entries that are yet to be parsed, or null. */
+    private HistoryFeed.Entries unparsed;
+
+    /** Entries from the files that are yet to be parsed, or null. */
+    private HistoryFeed.Entries unparsedFromFiles;
+
+    private long pollBytes;
+    private long askedIndex = HistoryFeed.NO_QUESTION;
+    private long askAtNanos;
+    /** The files begin after this, or later. */
+    private long compactedIndex;
+
+    /** Makes them; {@code isCurrent} tells whether this node has kept up with a leader of late. */
+    public Watches(HistoryFeed feed, StoreReader store, Clock clock, BooleanSupplier isCurrent) {
+        this.feed = feed;
+        this.store = store;
+        this.clock = clock;
+        this.isCurrent = isCurrent;
+        parsing = new TurnBudget(clock);
+    }
+
+    /** Takes a well-formed request, and may answer it at once; false if too many wait. */
+    public boolean poll(KeyInterval span, WatchRequest request, Watcher watcher) {
+        if (pollBytes > POLL_BYTES_MAX) {
+            return false;
+        }
+        polledNanos = clock.nanoTime();
+        if (!isFollowing) {
+            isFollowing = true;
+            askAtNanos = polledNanos;
+            feed.setWanted(true);
+            recent.reset(Math.max(0, store.appliedIndex()));
+            feed.wakeWatches();
+        }
+        Poll poll = new Poll(++polls, span, request, polledNanos, watcher);
+        all.add(poll);
+        pollBytes += poll.bytes();
+        toSearch.add(poll);
+        if (toSearch.size() == 1) {
+            searchSome();
+        }
+        if (!toSearch.isEmpty()
+                || !behind.isEmpty()
+                || !heldBack.isEmpty()
+                || (!all.isEmpty() && all.first() == poll)) {
+            feed.wakeWatches();
+        }
+        return true;
+    }
+
+    /** Requests that wait. */
+    public int size() {
+        return all.size();
+    }
+
+    /** Does what is due, within bounds; whether more is. */
+    public boolean turn() {
+        if (!isFollowing) {
+            return false;
+        }
+        long now = clock.nanoTime();
+        work = 0;
+        // Before any search, and beside its share of work: under load answers become larger, and not later.
+        takeApplied();
+        boolean hasMore = work >= WORK_A_TURN || parsing.isSpent();
+        work = 0;
+        release(now);
+        takeFiles(now);
+        hasMore |= unparsedFromFiles != null;
+        searchSome();
+        if (!toSearch.isEmpty()) {
+            return true;
+        }
+        while (!all.isEmpty() && now - all.first().dueNanos >= 0) {
+            if (work >= WORK_A_TURN) {
+                return true;
+            }
+            work += POLL_WORK;
+            onDue(all.first());
+        }
+        if (wantsFiles() && now - askAtNanos >= 0) {
+            askedIndex = behind.iterator().next().searchedIndex + 1;
+            feed.ask(askedIndex);
+        }
+        if (all.isEmpty() && now - polledNanos >= LINGER_NANOS) {
+            isFollowing = false;
+            feed.setWanted(false);
+            recent.reset(0);
+            fromFiles.reset(0);
+            unparsed = null;
+            unparsedFromFiles = null;
+        }
+        return hasMore;
+    }
+
+    /** When the next turn is due. */
+    public long wakeAtNanos() {
+        if (!isFollowing) {
+            return Stage.NEVER;
+        }
+        long dueNanos = all.isEmpty() ? polledNanos + LINGER_NANOS : all.first().dueNanos;
+        dueNanos = heldBack.isEmpty() ? dueNanos : Math.min(dueNanos, releaseAtNanos);
+        return wantsFiles() ? Math.min(dueNanos, askAtNanos) : dueNanos;
+    }
+
+    private boolean wantsFiles() {
+        return !behind.isEmpty() && askedIndex == HistoryFeed.NO_QUESTION && unparsedFromFiles == null;
+    }
+
+    private void takeApplied() {
+        recent.trim(feed.keptBytesMax());
+        parsing.beginTurn();
+        while (work < WORK_A_TURN) {
+            unparsed = unparsed == null ? feed.takeApplied() : unparsed;
+            if (unparsed == null) {
+                break;
+            }
+            long at = recent.lastIndex() + 1 - unparsed.firstIndex();
+            if (at < 0) {
+                all.forEach(this::wake);
+                recent.reset(unparsed.firstIndex() - 1);
+            } else if (at < unparsed.entries().size()) {
+                Entry entry = unparsed.entries().get((int) at);
+                if (!recent.prepare(entry, parsing)) {
+                    break;
+                }
+                work += entry.length();
+                recent.add(entry, this::onChanged);
+                parsing.spend(entry.length());
+            } else {
+                unparsed = null;
+            }
+        }
+        idle.endingBy(recent.lastIndex()).forEach(this::wake);
+    }
+
+    private void onChanged(byte[] key) {
+        if (work > 2 * WORK_A_TURN && !idle.isEmpty()) {
+            // One entry can't be cut in two, but the searches of those who are woken can wait.
+            all.forEach(this::wake);
+        }
+        work += KEY_WORK + (long) idle.prefixLengths() * key.length;
+        for (Poll poll : idle.near(key)) {
+            work += COMPARISON_WORK;
+            if (poll.span.contains(key)) {
+                wake(poll);
+            }
+        }
+    }
+
+    private void release(long now) {
+        if (!heldBack.isEmpty() && now - releaseAtNanos >= 0) {
+            toSearch.addAll(heldBack);
+            heldBack.clear();
+        }
+    }
+
+    private void searchSome() {
+        while (work < WORK_A_TURN && !toSearch.isEmpty()) {
+            Poll poll = toSearch.remove();
+            work += POLL_WORK;
+            if (poll.watcher.hasRoom()) {
+                search(poll);
+            } else {
+                releaseAtNanos = heldBack.isEmpty() ? clock.nanoTime() + RETRY_NANOS : releaseAtNanos;
+                heldBack.add(poll);
+            }
+        }
+    }
+
+    private void wake(Poll poll) {
+        if (idle.remove(poll)) {
+            poll.passTo(recent.lastIndex());
+            toSearch.add(poll);
+        }
+    }
+
+    private void takeFiles(long now) {
+        HistoryFeed.Entries read = askedIndex == HistoryFeed.NO_QUESTION ? null : feed.takeAnswer();
+        if (read != null) {
+            beginFiles(now, read);
+        }
+        if (unparsedFromFiles != null && parseFiles(unparsedFromFiles)) {
+            unparsedFromFiles = null;
+            releaseBehind();
+        }
+    }
+
+    private void beginFiles(long now, HistoryFeed.Entries read) {
+        if (read.firstIndex() > askedIndex) {
+            compactedIndex = read.firstIndex() - 1;
+        } else if (read.entries().isEmpty()) {
+            askAtNanos = now + RETRY_NANOS;
+        }
+        askedIndex = HistoryFeed.NO_QUESTION;
+        // Those who read on together don't all ask at once.
+        if (read.firstIndex() == fromFiles.lastIndex() + 1) {
+            fromFiles.trim(feed.keptBytesMax());
+        } else {
+            fromFiles.reset(read.firstIndex() - 1);
+        }
+        unparsedFromFiles = read;
+    }
+
+    /** Returns false if the budget ran out first. */
+    private boolean parseFiles(HistoryFeed.Entries read) {
+        parsing.beginTurn();
+        // The files may be ahead of what is applied.
+        long lastIndex = Math.min(read.firstIndex() + read.entries().size() - 1, recent.lastIndex());
+        while (fromFiles.lastIndex() < lastIndex) {
+            Entry entry = read.entries().get((int) (fromFiles.lastIndex() + 1 - read.firstIndex()));
+            if (!fromFiles.prepare(entry, parsing)) {
+                return false;
+            }
+            fromFiles.add(entry, key -> {});
+            parsing.spend(entry.length());
+        }
+        return true;
+    }
+
+    private void releaseBehind() {
+        for (Poll poll : List.copyOf(behind)) {
+            if (poll.searchedIndex < compactedIndex || windowOf(poll) != null) {
+                behind.remove(poll);
+                toSearch.add(poll);
+            }
+        }
+    }
+
+    /** Where it goes on; null if memory does not have that. */
+    private ChangeWindow windowOf(Poll poll) {
+        if (poll.searchedIndex >= recent.baseIndex()) {
+            return recent;
+        }
+        return poll.searchedIndex >= fromFiles.baseIndex() && poll.searchedIndex < fromFiles.lastIndex()
+                ? fromFiles
+                : null;
+    }
+
+    private void search(Poll poll) {
+        for (ChangeWindow window = windowOf(poll); window != null; window = windowOf(poll)) {
+            work += COMPARISON_WORK * window.countAfter(poll.searchedIndex);
+            WatchReply reply = window.take(poll);
+            work += reply.getSerializedSize();
+            if (reply.getChangesCount() > 0 || poll.searchedIndex >= poll.untilIndex) {
+                end(poll).onChanges(poll.searchedIndex, reply);
+                return;
+            }
+            if (window == recent) {
+                waitOrLeave(poll);
+                return;
+            }
+        }
+        if (poll.searchedIndex < compactedIndex) {
+            end(poll)
+                    .onChanges(
+                            poll.afterIndex,
+                            WatchReply.newBuilder().setCompacted(true).build());
+        } else {
+            behind.add(poll);
+        }
+    }
+
+    /** A watcher asks the nearest node first each time, and must not lose its whole wait at one that is cut off. */
+    private void waitOrLeave(Poll poll) {
+        if (isCurrent.getAsBoolean()) {
+            idle.add(poll);
+        } else {
+            end(poll).onNotCurrent();
+        }
+    }
+
+    /** That nothing has happened would be true for ever at a node that is cut off. */
+    private void onDue(Poll poll) {
+        if (idle.remove(poll)) {
+            poll.passTo(recent.lastIndex());
+        }
+        behind.remove(poll);
+        boolean keepsUp = heldBack.remove(poll)
+                || poll.searchedIndex == recent.lastIndex()
+                || poll.searchedIndex > poll.afterIndex;
+        if (keepsUp && isCurrent.getAsBoolean()) {
+            end(poll).onChanges(poll.searchedIndex, WatchReply.getDefaultInstance());
+        } else {
+            end(poll).onNotCurrent();
+        }
+    }
+
+    private Watcher end(Poll poll) {
+        all.remove(poll);
+        pollBytes -= poll.bytes();
+        return poll.watcher;
+    }
+}

@@ -1,0 +1,2 @@
+/** Watches, served as long polls from the committed log. */
+package io.tenure.kv.watch;

@@ -1,0 +1,74 @@
+package io.tenure.model;
+
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Gets at the array behind a byte string that has just been read from the wire, so that it need not be copied once more.
+ * Nobody else holds such a string, and nobody writes to its array.
+ */
+public final class ByteStrings extends ByteOutput {
+    private byte[] array;
+    private int offset;
+    private int length;
+
+    private ByteStrings() {}
+
+    /** The bytes of {@code string}: its own array where that is exactly as long, else a copy. */
+    public static byte[] of(ByteString string) {
+        ByteStrings bytes = in(string);
+        return bytes.length == bytes.array.length ? bytes.array : string.toByteArray();
+    }
+
+    /** The bytes of {@code string}, where they are. */
+    public static ByteStrings in(ByteString string) {
+        ByteStrings taken = new ByteStrings();
+        try {
+            UnsafeByteOperations.unsafeWriteTo(string, taken);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a byte string in memory can't fail", e);
+        }
+        if (taken.array == null || taken.length != string.size()) {
+            taken.writeLazy(string.toByteArray(), 0, string.size());
+        }
+        return taken;
+    }
+
+    public byte[] array() {
+        return array;
+    }
+
+    /** Where they begin in {@link #array}. */
+    public int offset() {
+        return offset;
+    }
+
+    /** Where they end in {@link #array}, exclusive. */
+    public int end() {
+        return offset + length;
+    }
+
+    @Override
+    public void writeLazy(byte[] value, int from, int count) {
+        // Called once for a plain string, for each piece of a rope; a piece as long as the string is all of it.
+        array = value;
+        offset = from;
+        length = count;
+    }
+
+    @Override
+    public void write(byte value) {}
+
+    @Override
+    public void write(byte[] value, int offset, int length) {}
+
+    @Override
+    public void write(ByteBuffer value) {}
+
+    @Override
+    public void writeLazy(ByteBuffer value) {}
+}

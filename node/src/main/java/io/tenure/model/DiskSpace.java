@@ -1,0 +1,55 @@
+package io.tenure.model;
+
+import io.tenure.raft.DiskRoom;
+
+/**
+ * How much room a node's disk had when last looked at.
+ *
+ * @param folder which the node writes to
+ * @param lookedNanos when, on the node's clock
+ * @param usableBytes what is left; 0 if the disk has refused a write for lack of room
+ * @param reserveBytes what is kept for term, vote and leases; with less than that left, no writes are taken
+ * @param wayOutBytes what is kept besides for deletions, and for the snapshot that frees the log
+ */
+public record DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
+    /** Before the first look. */
+    public static final DiskSpace UNKNOWN = new DiskSpace("", 0, Long.MAX_VALUE, 0, 0);
+
+    private static final long KIB = 1 << 10;
+
+    /** Equal disks differ by less: by the log since their last snapshots, and by {@code dump.txt}. */
+    private static final int TIGHT_TIMES = 3;
+
+    /** Whether the disk counts as full. */
+    public boolean isFull() {
+        return usableBytes < reserveBytes;
+    }
+
+    /** Whether it is not full, but what is left is kept for the way out. */
+    public boolean isScarce() {
+        return !isFull() && usableBytes - reserveBytes < wayOutBytes;
+    }
+
+    /** What can be used up before it is tight. */
+    public long spareBytes() {
+        return usableBytes - reserveBytes - TIGHT_TIMES * wayOutBytes;
+    }
+
+    /** Of no meaning if it is full. */
+    public DiskRoom room() {
+        boolean isTight = !isFull() && spareBytes() < 0;
+        return isScarce() ? DiskRoom.SCARCE : isTight ? DiskRoom.TIGHT : DiskRoom.PLENTY;
+    }
+
+    /** For a person. */
+    @Override
+    public String toString() {
+        if (isScarce()) {
+            return "the disk of " + folder + " is almost full: " + usableBytes / KIB + " KiB are free, and "
+                    + (reserveBytes + wayOutBytes) / KIB
+                    + " KiB are reserved for deletions and a snapshot. Delete keys or free disk space";
+        }
+        return "the disk of " + folder + " is full: " + usableBytes / KIB + " KiB are free, and " + reserveBytes / KIB
+                + " KiB are reserved";
+    }
+}

@@ -1,0 +1,114 @@
+package io.tenure.model;
+
+import io.tenure.raft.Entry;
+import io.tenure.stage.Wakeable;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * How committed entries come to the watches: from the applier while somebody watches, and from the log stage when they are asked for.
+ * Nobody waits for the watches: what they don't take in time is dropped, and read from the files later. Any thread.
+ */
+public final class HistoryFeed {
+    /** What {@link #takeQuestion} returns if nothing is asked. */
+    public static final long NO_QUESTION = 0;
+
+    /** Of the files at a time; writes wait meanwhile. */
+    public static final int READ_BYTES = 128 << 10;
+
+    /** Committed entries that follow one another, or none. */
+    public record Entries(long firstIndex, List<Entry> entries) {
+        private long bytes() {
+            long bytes = 0;
+            for (Entry entry : entries) {
+                bytes += entry.memoryBytes();
+            }
+            return bytes;
+        }
+    }
+
+    private final long keptBytesMax;
+    private final Wakeable watches;
+    private final Wakeable logStage;
+    private final ArrayDeque<Entries> applied = new ArrayDeque<>();
+    private final AtomicLong question = new AtomicLong(NO_QUESTION);
+    private final AtomicReference<Entries> answer = new AtomicReference<>();
+    private long waitingBytes;
+    private long nextIndex;
+    private volatile boolean isWanted;
+
+    /** Makes one in which about {@code keptBytesMax} wait at most. */
+    public HistoryFeed(long keptBytesMax, Wakeable watches, Wakeable logStage) {
+        this.keptBytesMax = keptBytesMax;
+        this.watches = watches;
+        this.logStage = logStage;
+    }
+
+    /** How much of recent changes the watches may keep in memory. */
+    public long keptBytesMax() {
+        return keptBytesMax;
+    }
+
+    /** Once it is wanted, all comes that lies beyond an applied index which is read afterwards. */
+    public synchronized void setWanted(boolean wanted) {
+        isWanted = wanted;
+        applied.clear();
+        waitingBytes = 0;
+    }
+
+    /** After the applied index has passed them. A snapshot shows as a gap before {@code firstIndex}. */
+    public void onApplied(long firstIndex, List<Entry> entries) {
+        if (isWanted && add(new Entries(firstIndex, entries))) {
+            watches.wake();
+        }
+    }
+
+    private synchronized boolean add(Entries next) {
+        if (next.entries.isEmpty() && next.firstIndex == nextIndex) {
+            return false;
+        }
+        if (waitingBytes > keptBytesMax) {
+            applied.clear();
+            waitingBytes = 0;
+        }
+        applied.add(next);
+        waitingBytes += next.bytes();
+        nextIndex = next.firstIndex + next.entries.size();
+        return true;
+    }
+
+    /** The oldest that wait, or null. */
+    public synchronized Entries takeApplied() {
+        Entries oldest = applied.poll();
+        waitingBytes -= oldest == null ? 0 : oldest.bytes();
+        return oldest;
+    }
+
+    /** Has the watches take a turn. */
+    public void wakeWatches() {
+        watches.wake();
+    }
+
+    /** Asks for the files from there on; one question at a time. */
+    public void ask(long firstIndex) {
+        question.set(firstIndex);
+        logStage.wake();
+    }
+
+    public long takeQuestion() {
+        return question.get() == NO_QUESTION ? NO_QUESTION : question.getAndSet(NO_QUESTION);
+    }
+
+    /** None if they are not durable yet; none and a later index than was asked for if the log begins only there. */
+    public void answer(Entries read) {
+        answer.set(read);
+        watches.wake();
+    }
+
+    /** Null if there is none yet. */
+    public Entries takeAnswer() {
+        return answer.getAndSet(null);
+    }
+}

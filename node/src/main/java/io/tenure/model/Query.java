@@ -1,0 +1,32 @@
+package io.tenure.model;
+
+import java.util.List;
+
+/** What the applier is to read between two batches, and so from one state. */
+public sealed interface Query {
+    /** What a key takes of memory beside its bytes. */
+    int BESIDE_KEY_BYTES = 24;
+
+    /** What it takes of memory while it waits. */
+    long bytes();
+
+    /** These keys. */
+    record Keys(List<byte[]> keys) implements Query {
+        @Override
+        public long bytes() {
+            long bytes = 0;
+            for (byte[] key : keys) {
+                bytes += key.length + BESIDE_KEY_BYTES;
+            }
+            return bytes;
+        }
+    }
+
+    /** As {@code ScanRequest} in {@code client.proto}. */
+    record Scan(KeyInterval span, int limit, boolean reverse, boolean keysOnly) implements Query {
+        @Override
+        public long bytes() {
+            return span.bytes() + 2L * BESIDE_KEY_BYTES;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.tenure.model;
+
+import java.util.Arrays;
+
+/** A fixed number of {@link Receipt}s without an object for each; all {@link Receipt#CHANGED} at first. One thread at a time. */
+public final class Receipts {
+    private final Receipt.Kind[] kinds;
+    private final long[] amounts;
+
+    /** Makes so many. */
+    public Receipts(int count) {
+        this(new Receipt.Kind[count], new long[count]);
+        Arrays.fill(kinds, Receipt.Kind.CHANGED);
+    }
+
+    private Receipts(Receipt.Kind[] kinds, long[] amounts) {
+        this.kinds = kinds;
+        this.amounts = amounts;
+    }
+
+    public Receipt get(int place) {
+        return new Receipt(kinds[place], amounts[place]);
+    }
+
+    public void set(int place, Receipt receipt) {
+        kinds[place] = receipt.kind();
+        amounts[place] = receipt.amount();
+    }
+
+    public Receipts copy() {
+        return new Receipts(kinds.clone(), amounts.clone());
+    }
+}

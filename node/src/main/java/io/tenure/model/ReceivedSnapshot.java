@@ -1,0 +1,11 @@
+package io.tenure.model;
+
+import java.util.List;
+
+/** What the raft agent needs of a snapshot that was received and verified; {@code bytes} is its size. */
+public record ReceivedSnapshot(SnapshotHeader header, List<SessionRecord> sessions, long bytes) {
+    /** Copies the list. */
+    public ReceivedSnapshot {
+        sessions = List.copyOf(sessions);
+    }
+}

@@ -1,0 +1,56 @@
+package io.tenure.model;
+
+import java.util.List;
+
+/**
+ * What a leader has found of a transaction; {@code TransactionReply} in {@code client.proto} explains the components.
+ *
+ * @param failedKey null if it held, or that is forgotten
+ */
+public record TxnResult(
+        boolean held,
+        boolean changed,
+        boolean settled,
+        boolean forgotten,
+        int failedAt,
+        VersionedValue failedKey,
+        List<Step> steps,
+        long timeMillis) {
+    /**
+     * What came of a step.
+     *
+     * @param previous null if it was not asked for
+     */
+    public record Step(
+            boolean skipped,
+            boolean changed,
+            long revision,
+            long deadlineMillis,
+            long number,
+            String decimal,
+            VersionedValue previous) {}
+
+    /** One step that has set its key, without a deadline, and has nothing else to tell. */
+    private static final List<Step> ONE_SET =
+            List.of(new Step(false, true, VersionedValue.OWN_REVISION, 0, 0, "", null));
+
+    /** Of a compare-and-set that holds. */
+    public static TxnResult oneSet(long timeMillis) {
+        return new TxnResult(true, true, true, false, 0, null, ONE_SET, timeMillis);
+    }
+
+    /** Whether {@link #oneSet} has made it. */
+    @SuppressWarnings("ReferenceEquality") // Nothing else has this list.
+    public boolean isOneSet() {
+        return steps == ONE_SET;
+    }
+
+    /** What all values in it hold of memory. */
+    public long valueBytes() {
+        long bytes = failedKey == null ? 0 : failedKey.heldBytes();
+        for (Step step : steps) {
+            bytes += step.decimal.length() + (step.previous == null ? 0 : step.previous.heldBytes());
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,249 @@
+package io.tenure.replica;
+
+import com.google.protobuf.ByteString;
+import io.tenure.gateway.Write;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.kv.txn.PendingState;
+import io.tenure.kv.txn.RetryResult;
+import io.tenure.kv.txn.TooLargeException;
+import io.tenure.kv.txn.TransactionEvaluator;
+import io.tenure.model.Receipt;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.TxnResult;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Output;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.SessionTag;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Has transactions judged, proposes their effects, and keeps each verdict until the core lets it go. The first one of a cluster brings on the
+ * switch of formats. Confined to the raft agent's thread.
+ */
+final class ClientTransactions {
+    /** Of verdicts that wait; beyond it clients are told BUSY. */
+    private static final long WAITING_BYTES_MAX = 8 << 20;
+
+    private static final long STEP_BYTES = 64;
+
+    private final Raft raft;
+    private final StateMachine store;
+    private final TransactionRules rules;
+    private final Proposals proposals;
+    private final Expiry expiry;
+    private final TurnBudget budget;
+    private final Consumer<Input> step;
+    private final Consumer<Response> answers;
+    private final Long2ObjectHashMap<TxnResult> verdicts = new Long2ObjectHashMap<>();
+
+    /** Those who are told to come again once the switch is applied. */
+    private final LongHashSet switchTickets = new LongHashSet();
+
+    private long waitingBytes;
+
+    /** Null until this leadership needs it. */
+    private PendingState pendingState;
+
+    private long tipTerm;
+
+    /** A transaction that is partly evaluated; null if there is none. It comes to {@link #onNew} again before any other request. */
+    private TransactionEvaluator unfinished;
+
+    ClientTransactions(
+            Raft raft,
+            StateMachine store,
+            TransactionRules rules,
+            Proposals proposals,
+            Expiry expiry,
+            TurnBudget budget,
+            Consumer<Input> step,
+            Consumer<Response> answers) {
+        this.raft = raft;
+        this.store = store;
+        this.rules = rules;
+        this.proposals = proposals;
+        this.expiry = expiry;
+        this.budget = budget;
+        this.step = step;
+        this.answers = answers;
+    }
+
+    /** Before the requests of a turn. */
+    void beginTurn() {
+        if (raft.role() != Role.LEADER || raft.currentTerm() != tipTerm) {
+            pendingState = null;
+            unfinished = null;
+        } else if (pendingState != null) {
+            pendingState.forgetApplied();
+        }
+    }
+
+    /** Deletes keys that have expired, if that is due. */
+    void sweep() {
+        if (unfinished == null) {
+            expiry.sweep(this::tip);
+        }
+    }
+
+    private PendingState tip() {
+        if (pendingState == null) {
+            pendingState = new PendingState(raft.log(), store, budget);
+            tipTerm = raft.currentTerm();
+        }
+        return pendingState;
+    }
+
+    /** The transaction that {@link #onNew} has left unfinished was answered in another way. */
+    void dropUnfinished() {
+        unfinished = null;
+    }
+
+    /** The log holds it already. */
+    void onResend(long ticket, TransactionRequest request, Receipt receipt) {
+        keep(ticket, RetryResult.verdict(request, receipt));
+    }
+
+    /**
+     * The short way of a new compare-and-set: true if it holds, its key has no deadline, and there is plenty of room. Else it is yet to be
+     * judged, by {@link #onNew}.
+     */
+    boolean setIfItHolds(long ticket, byte[] key, Write write) {
+        long keyHash = KeyHash.of(key);
+        proposals.proposeIfChanging(keyHash);
+        boolean holds = waitingBytes <= WAITING_BYTES_MAX
+                && store.switchIndex() > 0
+                && tip().isPrepared()
+                && pendingState.catchUp()
+                && pendingState.hasRevisionWithoutDeadline(key, write.revision());
+        if (!holds
+                || !proposals.takeRoom(
+                        store.addedBytes(key.length, write.value().capacity()))) {
+            return false;
+        }
+        keep(ticket, TxnResult.oneSet(expiry.arrivalMillis()));
+        proposals.addJudged(ticket, write, keyHash);
+        return true;
+    }
+
+    /** The log of this leader does not hold it. Returns false if the turn's budget ran out; the next turn has to call again. */
+    boolean onNew(long ticket, TransactionRequest request) {
+        if (unfinished != null) {
+            return evaluate(ticket, request, unfinished);
+        }
+        List<ByteString> keys = Transactions.keys(request);
+        budget.spend((long) TurnBudget.ITEM_BYTES * keys.size());
+        for (ByteString key : keys) {
+            proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
+        }
+        if (!tip().prepare(keys)) {
+            return false;
+        }
+        expiry.deleteOverdue(keys, pendingState);
+        if (waitingBytes > WAITING_BYTES_MAX || !tip().catchUp()) {
+            answers.accept(refusal(ticket, Outcome.BUSY));
+        } else if (store.switchIndex() == 0) {
+            switchFormat(ticket);
+        } else {
+            return evaluate(
+                    ticket,
+                    request,
+                    new TransactionEvaluator(request, pendingState, rules.valueBytesMax(), expiry.arrivalMillis()));
+        }
+        return true;
+    }
+
+    private boolean evaluate(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
+        unfinished = null;
+        try {
+            if (evaluator.proceed(budget)) {
+                carryOut(ticket, request, evaluator);
+            } else {
+                unfinished = evaluator;
+            }
+        } catch (TooLargeException e) {
+            answers.accept(new Response.Invalid(ticket, e.getMessage()));
+        }
+        return unfinished == null;
+    }
+
+    /** The lease shows that a majority is connected. */
+    private void switchFormat(long ticket) {
+        String objection = pendingState.hasSwitch() ? null : rules.objectionToSwitch();
+        if (objection != null) {
+            answers.accept(new Response.Invalid(ticket, objection));
+        } else if (pendingState.hasSwitch() || raft.lease() == null) {
+            answers.accept(refusal(ticket, Outcome.BUSY));
+        } else {
+            switchTickets.add(ticket);
+            step.accept(new Input.Propose(ticket, LineEncoder.formatSwitch(raft.currentTerm())));
+        }
+    }
+
+    private void carryOut(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {
+        if (!evaluator.needsLine()) {
+            keep(ticket, evaluator.verdict());
+            step.accept(new Input.Confirm(ticket, evaluator.restsOnIndex()));
+            return;
+        }
+        long addedBytes = evaluator.addedBytes(store);
+        Outcome noRoom =
+                proposals.takeRoom(addedBytes) ? null : proposals.takeLastRoom(addedBytes, evaluator.grows(store));
+        if (noRoom != null) {
+            answers.accept(refusal(ticket, noRoom));
+            return;
+        }
+        keep(ticket, evaluator.verdict());
+        proposals.add(
+                ticket,
+                evaluator.changes(),
+                SessionTag.judged(request.getSession(), evaluator.verdict().held()),
+                request.getNumber());
+    }
+
+    /** What to tell once the applier has come so far; null if the ticket is no transaction's. */
+    Response takeAnswer(Output.Ready ready) {
+        if (!switchTickets.isEmpty() && switchTickets.remove(ready.ticket())) {
+            return refusal(ready.ticket(), Outcome.BUSY);
+        }
+        TxnResult verdict = take(ready.ticket());
+        return verdict == null
+                ? null
+                : new Response.Evaluated(ready.ticket(), raft.currentTerm(), raft.leader(), ready.index(), verdict);
+    }
+
+    /** The ticket is refused. */
+    void forget(long ticket) {
+        switchTickets.remove(ticket);
+        take(ticket);
+    }
+
+    private void keep(long ticket, TxnResult verdict) {
+        verdicts.put(ticket, verdict);
+        waitingBytes += bytesOf(verdict);
+    }
+
+    private TxnResult take(long ticket) {
+        TxnResult verdict = verdicts.isEmpty() ? null : verdicts.remove(ticket);
+        waitingBytes -= verdict == null ? 0 : bytesOf(verdict);
+        return verdict;
+    }
+
+    private static long bytesOf(TxnResult verdict) {
+        return verdict.valueBytes() + STEP_BYTES * verdict.steps().size();
+    }
+
+    private Reply refusal(long ticket, Outcome outcome) {
+        return new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
+    }
+}

@@ -1,0 +1,132 @@
+package io.tenure.replica;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.kv.store.Deadlines;
+import io.tenure.kv.txn.PendingState;
+import io.tenure.raft.Input;
+import io.tenure.raft.Raft;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Stage;
+import io.tenure.storage.entry.Change;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.Operation;
+import io.tenure.storage.entry.SessionTag;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Has a leader delete the keys whose deadline has come, while it holds its lease. The store names them, the tip of the log decides: a
+ * key may have been renewed by a line that is not applied yet. Confined to the raft agent's thread.
+ */
+final class Expiry {
+    /** 50,000 keys a second, in lines so short that writes of clients hardly wait behind them. */
+    private static final int KEYS_A_SWEEP = 250;
+
+    private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int KEY_BYTES_A_LINE = 64 << 10;
+
+    private final Raft raft;
+    private final Deadlines deadlines;
+    private final Clock clock;
+    private final Proposals proposals;
+    private final Consumer<Input> step;
+
+    private long turnNanos;
+    private long sweptNanos;
+    private boolean hasDeadlines;
+    /** Where the sweep goes on, ahead of deletions that are not applied yet; null to begin anew. */
+    private byte[] sweptKey;
+
+    Expiry(Raft raft, Deadlines deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
+        this.raft = raft;
+        this.deadlines = deadlines;
+        this.clock = clock;
+        this.proposals = proposals;
+        this.step = step;
+        sweptNanos = clock.nanoTime();
+    }
+
+    /** Brings cluster time up to the time of this turn's steps. */
+    void beginTurn(long now) {
+        turnNanos = now;
+        boolean had = hasDeadlines;
+        hasDeadlines = deadlines.firstMillis() != Deadlines.NONE;
+        if (had || hasDeadlines) {
+            step.accept(new Input.Deadlines(hasDeadlines));
+        }
+    }
+
+    /**
+     * What the deadlines of a request count from. It may have come after the turn began, during a pause even, and the time in between
+     * will be counted. Both parts are rounded up.
+     */
+    long arrivalMillis() {
+        return raft.timeMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - turnNanos) + 2;
+    }
+
+    /** When {@link #sweep} has something to do. */
+    long dueNanos() {
+        long firstMillis = deadlines.firstMillis();
+        if (firstMillis == Deadlines.NONE || raft.lease() == null) {
+            return Stage.NEVER;
+        }
+        long leftNanos = Math.min(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, firstMillis - raft.timeMillis())),
+                raft.timing().heartbeatNanos());
+        return Math.max(turnNanos + leftNanos, sweptNanos + SWEEP_PAUSE_NANOS);
+    }
+
+    /** Deletes the next keys if that is due; {@code tip} is asked for only then. */
+    void sweep(Supplier<PendingState> tip) {
+        if (!hasDeadlines || dueNanos() > turnNanos) {
+            return;
+        }
+        sweptNanos = turnNanos;
+        List<byte[]> due = deadlines.due(raft.timeMillis(), sweptKey, KEYS_A_SWEEP);
+        List<ByteString> keys = due.stream()
+                .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
+                .toList();
+        if (tip.get().prepare(keys)) {
+            sweptKey = due.size() < KEYS_A_SWEEP || !tip.get().catchUp() ? null : due.get(due.size() - 1);
+            deleteOverdue(keys, tip.get());
+        }
+    }
+
+    /** The core has not taken a line of deletions: the next sweep finds those keys again. */
+    void onRefused() {
+        sweptKey = null;
+    }
+
+    /** Appends the deletions of those that are overdue. No write of any of them may wait to be proposed. */
+    void deleteOverdue(List<ByteString> keys, PendingState pendingState) {
+        if (!hasDeadlines || raft.lease() == null || !pendingState.catchUp()) {
+            return;
+        }
+        List<Change> line = new ArrayList<>();
+        int keyBytes = 0;
+        for (ByteString key : new LinkedHashSet<>(keys)) {
+            if (pendingState.isOverdue(key, raft.timeMillis())) {
+                line.add(new Change(Operation.DEL, KeyValue.copyOf(key.toByteArray(), 0, key.size(), 0)));
+                keyBytes += key.size();
+            }
+            if (line.size() == KEYS_A_SWEEP || keyBytes >= KEY_BYTES_A_LINE) {
+                propose(line);
+                keyBytes = 0;
+            }
+        }
+        propose(line);
+    }
+
+    private void propose(List<Change> line) {
+        if (!line.isEmpty()) {
+            proposals.addAtOnce(Input.NO_TICKET, line, SessionTag.LEADER, 1);
+            proposals.propose();
+            line.clear();
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.tenure.replica;
+
+import io.tenure.gateway.Write;
+import io.tenure.raft.Entry;
+import io.tenure.raft.Input;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Raft;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Change;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.SessionTag;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Writes that are encoded, once, and wait to be proposed together; and whether the members have room for one more. Until then neither the
+ * session table nor the tip of the log knows them, and the core may still refuse them. Confined to the raft agent's thread.
+ */
+final class Proposals {
+    /** Bytes of lines encoded before they are proposed, and may be refused as BUSY. */
+    private static final int ENCODED_BYTES_MAX = 4 << 20;
+
+    /** Writes that add nothing may be under way with so much of the data's room though that is taken. */
+    private static final int SPARE_SHARE = 8;
+
+    /** Hashes of keys that are kept; a large set takes long to clear ever after. */
+    private static final int KEYS_MAX = 256;
+
+    private final Raft raft;
+    private final Consumer<Input> step;
+    private final Refusals refusals;
+    private final TurnBudget budget;
+    private final LineEncoder encoder = new LineEncoder();
+    private final LongArrayList tickets = new LongArrayList();
+    private final LongHashSet names = new LongHashSet();
+    private final LongHashSet keyHashes = new LongHashSet();
+
+    /** Whether keys are changed that are not among {@link #keyHashes}, as those of plain SETs never are. */
+    private boolean hasOtherKeys;
+
+    /** Of what was encoded, or more: what the data may still grow by. */
+    private long leftBytes;
+
+    private boolean takesOnlyDeletions;
+
+    /** A large write that is being encoded, over several turns if need be; null if there is none. */
+    private LargeWrite large;
+
+    private record LargeWrite(long ticket, long term, LineEncoder.OpenLine line) {}
+
+    /** Refuses a request that will not be proposed after all. */
+    interface Refusals {
+        void refuse(long ticket, Outcome outcome);
+    }
+
+    Proposals(Raft raft, Consumer<Input> step, Refusals refusals, TurnBudget budget) {
+        this.refusals = refusals;
+        this.budget = budget;
+        this.raft = raft;
+        this.step = step;
+    }
+
+    /** Whether a large write is only partly encoded. No other write may be evaluated then, because the log lacks that one. */
+    boolean isEncoding() {
+        return large != null;
+    }
+
+    /** Goes on with a large write for as long as the turn's budget lasts, and proposes it when it is encoded. */
+    void continueEncoding() {
+        LargeWrite write = large;
+        if (write == null) {
+            return;
+        }
+        if (raft.currentTerm() != write.term()) {
+            // It was evaluated against the log of another term.
+            large = null;
+            encoder.begin();
+            refusals.refuse(write.ticket(), Outcome.NOT_LEADER);
+        } else if (budget.finish(() -> write.line().appendSome(TurnBudget.STEP_BYTES))) {
+            large = null;
+            tickets.addLong(write.ticket());
+            budget.spend(encoder.bytes());
+            propose();
+        }
+    }
+
+    private void addLarge(long ticket, List<Change> changes, long sessionTag, long number) {
+        propose();
+        long term = raft.currentTerm();
+        large = new LargeWrite(ticket, term, encoder.beginLine(changes, sessionTag, number, term));
+        continueEncoding();
+    }
+
+    /** Proposes what was encoded. */
+    void propose() {
+        if (encoder.count() == 0) {
+            return;
+        }
+        List<Entry> entries = encoder.finish();
+        for (int i = 0; i < entries.size(); i++) {
+            step.accept(new Input.Propose(tickets.getLong(i), entries.get(i)));
+        }
+        tickets.clear();
+        names.clear();
+        keyHashes.clear();
+        hasOtherKeys = false;
+    }
+
+    /** Before a request is looked up in the session table. Names that merely collide cost an early proposal, nothing else. */
+    void proposeIfNamed(long session, long number) {
+        if (!names.isEmpty() && names.contains(nameHash(session, number))) {
+            propose();
+        }
+    }
+
+    /** Before a key is looked up at the tip of the log. */
+    void proposeIfChanging(long keyHash) {
+        if (hasOtherKeys || keyHashes.contains(keyHash)) {
+            propose();
+        }
+    }
+
+    void add(long ticket, Write write) {
+        if (write.value().capacity() > TurnBudget.STEP_BYTES) {
+            byte[] keyValue =
+                    KeyValue.withRoom(write.key().capacity(), write.value().capacity());
+            write.key().getBytes(0, keyValue, KeyValue.keyStart(), write.key().capacity());
+            write.value()
+                    .getBytes(
+                            0,
+                            keyValue,
+                            KeyValue.valueStart(keyValue),
+                            write.value().capacity());
+            addLarge(ticket, List.of(new Change(write.operation(), keyValue)), write.session(), write.number());
+            return;
+        }
+        encoder.append(
+                write.operation(), write.key(), write.value(), write.session(), write.number(), raft.currentTerm());
+        hasOtherKeys = true;
+        onAdded(ticket, write.session(), write.number());
+    }
+
+    /** A SET whose condition has held. */
+    void addJudged(long ticket, Write write, long keyHash) {
+        long sessionTag = SessionTag.judged(write.session(), true);
+        encoder.append(write.operation(), write.key(), write.value(), sessionTag, write.number(), raft.currentTerm());
+        hasOtherKeys |= keyHashes.size() == KEYS_MAX;
+        if (!hasOtherKeys) {
+            keyHashes.add(keyHash);
+        }
+        onAdded(ticket, write.session(), write.number());
+    }
+
+    /** The effects of a client's transaction. */
+    void add(long ticket, List<Change> changes, long sessionTag, long number) {
+        long bytes = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            bytes += changes.get(i).keyValue().length;
+        }
+        if (bytes > TurnBudget.STEP_BYTES) {
+            addLarge(ticket, changes, sessionTag, number);
+        } else {
+            addAtOnce(ticket, changes, sessionTag, number);
+        }
+        budget.spend(bytes);
+    }
+
+    /** Encodes the whole line in this call. */
+    void addAtOnce(long ticket, List<Change> changes, long sessionTag, long number) {
+        encoder.append(changes, sessionTag, number, raft.currentTerm());
+        hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
+        for (int i = 0; i < changes.size() && !hasOtherKeys; i++) {
+            keyHashes.add(KeyValue.keyHash(changes.get(i).keyValue()));
+        }
+        onAdded(ticket, SessionTag.session(sessionTag), number);
+    }
+
+    private void onAdded(long ticket, long session, long number) {
+        tickets.addLong(ticket);
+        names.add(nameHash(session, number));
+        if (encoder.bytes() >= ENCODED_BYTES_MAX) {
+            propose();
+        }
+    }
+
+    /** Takes room for values of so many bytes if there is plenty; else {@link #takeLastRoom} decides. What sets no value always has room. */
+    boolean takeRoom(long addedBytes) {
+        if (encoder.count() == 0) {
+            leftBytes = memoryLeftBytes();
+            takesOnlyDeletions = raft.takesOnlyDeletions();
+        }
+        boolean hasRoom = addedBytes == 0 || (leftBytes >= addedBytes && !takesOnlyDeletions);
+        leftBytes -= hasRoom ? addedBytes : 0;
+        return hasRoom;
+    }
+
+    /**
+     * Why the members have no room for the write; null if they have. Memory takes one that does not make the data grow a little longer; it adds
+     * something for a while, too.
+     */
+    Outcome takeLastRoom(long addedBytes, boolean grows) {
+        if (takesOnlyDeletions) {
+            return Outcome.DISK_FULL;
+        }
+        MemoryUse use = raft.memoryUse();
+        boolean nothingIsUnderWay = encoder.count() == 0 && leftBytes == use.dataBytesMax() - use.dataBytes();
+        boolean passesBy = nothingIsUnderWay || leftBytes + use.dataBytesMax() / SPARE_SHARE >= addedBytes;
+        if (passesBy && !grows) {
+            leftBytes -= addedBytes;
+            return null;
+        }
+        boolean waits = use.dataBytes() + addedBytes <= use.dataBytesMax();
+        return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
+    }
+
+    /** The core counts a line under way by its length, but it may be all key, and a key stands in the tree twice more. */
+    private long memoryLeftBytes() {
+        long left = raft.memoryLeftBytes();
+        MemoryUse use = raft.memoryUse();
+        return left == Long.MAX_VALUE ? left : left - 2 * (use.dataBytesMax() - use.dataBytes() - left);
+    }
+
+    private static long nameHash(long session, long number) {
+        return session * 0x9E3779B97F4A7C15L + number;
+    }
+}

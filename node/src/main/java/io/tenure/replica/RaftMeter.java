@@ -1,0 +1,221 @@
+package io.tenure.replica;
+
+import io.tenure.raft.Event;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import io.tenure.raft.Output;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import io.tenure.raft.lease.Quorum;
+import io.tenure.stage.LatencyHistogram;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * What is counted of the core, by looking at what goes in and comes out. The raft agent's thread counts, without allocating but for a {@link CommitTimer}; any may
+ * read, and sees counts that are a moment old.
+ */
+public final class RaftMeter {
+    /** Why a leader was left without its lease. */
+    public enum Gap {
+        /** No majority renewed it in time. */
+        EXPIRED,
+        /** It gave it up for a successor. */
+        TRANSFER,
+        /** It heard of a later term, or gave up office. */
+        DEPOSED
+    }
+
+    private final Raft raft;
+    private final CommitTimer timer;
+    private final int self;
+    private final int[] members;
+    private final SortedMap<Integer, LatencyHistogram> roundTrips;
+
+    // By place among the members.
+    private final long[] durableIndexes;
+    private final long[] commitsClosed;
+    private final long[] sendFailures;
+
+    private final Map<Gap, long[]> leaseGaps = new EnumMap<>(Gap.class);
+    private final LatencyHistogram lateness = new LatencyHistogram();
+    private final LatencyHistogram oldLeaseWaits = new LatencyHistogram();
+    private long heartbeatFailures;
+    private long leaderChanges;
+    private long ledTerm = -1;
+    private long majorityIndex;
+    private long turnNanos;
+    private boolean hasHadTurn;
+    private boolean hadLease;
+    private boolean waitsForOldLease;
+    private long waitsSinceNanos;
+    private volatile boolean isRejoining;
+
+    RaftMeter(
+            Raft raft,
+            int self,
+            List<Integer> members,
+            SortedMap<Integer, LatencyHistogram> roundTrips,
+            CommitTimer timer) {
+        this.timer = timer;
+        this.raft = raft;
+        this.self = self;
+        this.members = members.stream().mapToInt(Integer::intValue).sorted().toArray();
+        this.roundTrips = roundTrips;
+        durableIndexes = new long[members.size()];
+        commitsClosed = new long[members.size()];
+        sendFailures = new long[members.size()];
+        for (Gap gap : Gap.values()) {
+            leaseGaps.put(gap, new long[1]);
+        }
+        isRejoining = raft.isRejoining();
+    }
+
+    /** A timer that is served late tells of a pause: of the collector, of the machine, or of a thread with too much to do. */
+    void beginTurn(long now) {
+        long dueNanos = Math.max(raft.wakeAtNanos(), turnNanos);
+        if (hasHadTurn && now >= dueNanos) {
+            lateness.add(now - dueNanos);
+        }
+        hasHadTurn = true;
+        turnNanos = now;
+    }
+
+    /** After the core has taken it in. */
+    void onStep(Input input) {
+        if (raft.role() != Role.LEADER) {
+            return;
+        }
+        if (input instanceof Input.Persisted) {
+            timer.onForced(turnNanos, raft.durableIndex());
+            onDurable(self, raft.durableIndex());
+        } else if (input instanceof Input.Receive received
+                && received.message() instanceof Message.AppendEntryReply reply
+                && reply.success()
+                && reply.term() == raft.currentTerm()) {
+            onDurable(received.from(), reply.matchIndex());
+        }
+    }
+
+    private void onDurable(int member, long index) {
+        int place = place(member);
+        if (index <= durableIndexes[place]) {
+            return;
+        }
+        durableIndexes[place] = index;
+        long before = majorityIndex;
+        for (long candidate : durableIndexes) {
+            majorityIndex = candidate > majorityIndex && isOnMajority(candidate) ? candidate : majorityIndex;
+        }
+        if (majorityIndex > before) {
+            commitsClosed[place]++;
+            timer.onMajority(member, majorityIndex);
+        }
+    }
+
+    private boolean isOnMajority(long index) {
+        int holders = 0;
+        for (long durable : durableIndexes) {
+            holders += durable >= index ? 1 : 0;
+        }
+        return holders >= Quorum.majority(members.length);
+    }
+
+    void onNotSent(int peer, Message message) {
+        sendFailures[place(peer)]++;
+        heartbeatFailures += message instanceof Message.AppendEntry append
+                        && append.entries().isEmpty()
+                ? 1
+                : 0;
+    }
+
+    void endTurn(long now, Lease lease, Output output) {
+        List<Event> events = output.events();
+        if (raft.leader() != Raft.NO_LEADER && raft.currentTerm() != ledTerm) {
+            ledTerm = raft.currentTerm();
+            leaderChanges++;
+            Arrays.fill(durableIndexes, 0);
+            majorityIndex = 0;
+            timer.reset(raft.commitIndex());
+        }
+        if (raft.role() == Role.LEADER) {
+            timer.endTurn(now, raft.log().lastIndex(), raft.commitIndex(), output.ready());
+        }
+        if (hadLease && lease == null) {
+            leaseGaps.get(gap(events))[0]++;
+        }
+        hadLease = lease != null;
+        if (!waitsForOldLease && has(events, Event.Kind.WAITING_FOR_OLD_LEASE)) {
+            waitsForOldLease = true;
+            waitsSinceNanos = now;
+        }
+        if (waitsForOldLease
+                && (raft.role() != Role.LEADER || raft.log().term(raft.commitIndex()) == raft.currentTerm())) {
+            waitsForOldLease = false;
+            oldLeaseWaits.add(now - waitsSinceNanos);
+        }
+        if (isRejoining && !raft.isRejoining()) {
+            isRejoining = false;
+        }
+    }
+
+    private Gap gap(List<Event> events) {
+        if (raft.holdsRequests()) {
+            return Gap.TRANSFER;
+        }
+        return raft.role() == Role.LEADER || has(events, Event.Kind.LEASE_RENEWAL_FAILED) ? Gap.EXPIRED : Gap.DEPOSED;
+    }
+
+    private static boolean has(List<Event> events, Event.Kind kind) {
+        for (int i = 0; i < events.size(); i++) {
+            if (events.get(i).kind() == kind) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int place(int member) {
+        return Arrays.binarySearch(members, member);
+    }
+
+    public long commitsClosedBy(int member) {
+        return commitsClosed[place(member)];
+    }
+
+    public long sendFailuresTo(int peer) {
+        return sendFailures[place(peer)];
+    }
+
+    public long heartbeatFailures() {
+        return heartbeatFailures;
+    }
+
+    public long leaderChanges() {
+        return leaderChanges;
+    }
+
+    public long leaseGaps(Gap cause) {
+        return leaseGaps.get(cause)[0];
+    }
+
+    public LatencyHistogram lateness() {
+        return lateness;
+    }
+
+    public LatencyHistogram oldLeaseWaits() {
+        return oldLeaseWaits;
+    }
+
+    public SortedMap<Integer, LatencyHistogram> roundTrips() {
+        return roundTrips;
+    }
+
+    public boolean isRejoining() {
+        return isRejoining;
+    }
+}

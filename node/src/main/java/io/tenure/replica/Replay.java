@@ -1,0 +1,129 @@
+package io.tenure.replica;
+
+import io.tenure.config.Settings;
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.SessionRecord;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.Entry;
+import io.tenure.raft.TimeReading;
+import io.tenure.server.HeapBudget;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalLimits;
+import io.tenure.storage.wal.JournalVisitor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Builds the state of a node from what its journal holds, while that is opened: the snapshot, then the entries after it. */
+final class Replay implements JournalVisitor {
+
+    private final SessionTable sessions;
+    private final StateMachine store;
+    private final Applier applier;
+    private final StoreLoader filling;
+    private long committedBytes;
+    /** Committed, and not applied yet: keys of many entries are quicker to find together. */
+    private final List<Entry> entries = new ArrayList<>();
+
+    private long firstIndex;
+    private long bytes;
+    /** Of the snapshot whose values are being loaded; 0 if they are there, or there is none. */
+    private long snapshotIndex;
+
+    private TimeReading snapshotTime = TimeReading.ZERO;
+
+    Replay(SessionTable sessions, StateMachine store, Applier applier, Executor background) {
+        this.sessions = sessions;
+        this.store = store;
+        this.applier = applier;
+        this.filling =
+                new StoreLoader(store, background, () -> new StorageException("Can't start: " + HeapBudget.tooSmall()));
+    }
+
+    /** Opens the journal of a node, which builds all of this. */
+    Journal openJournal(Settings settings, Dependencies dependencies) {
+        store.beginCatchingUp();
+        Journal journal = Journal.open(
+                dependencies.disk(),
+                settings.nodeFolder(),
+                new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
+                new JournalLimits(
+                        settings.limits().segmentBytes(), settings.limits().logWindowBytesMax()),
+                dependencies.random(),
+                this);
+        try {
+            apply();
+            filling.finish();
+        } catch (RuntimeException e) {
+            StorageException.closeAfter(e, journal);
+            throw e;
+        }
+        store.endCatchingUp();
+        return journal;
+    }
+
+    /** Cluster time as far as the snapshot tells it for a log that ends in that term: under a later leader it may have gone back. */
+    TimeReading time(long lastTerm) {
+        return TimeReading.of(TimeReading.ZERO.term(), snapshotTime.term() == lastTerm ? snapshotTime.millis() : 0);
+    }
+
+    /** Bytes of committed entries after the snapshot. */
+    long committedBytes() {
+        return committedBytes;
+    }
+
+    @Override
+    public void begin(SnapshotHeader header) {
+        sessions.reset(header);
+        snapshotTime = TimeReading.of(header.last().term(), header.timeMillis());
+        store.startLoad();
+        store.loadSwitch(header.switchIndex());
+        snapshotIndex = header.last().index();
+    }
+
+    @Override
+    public void expect(long values) {
+        filling.expect(values);
+    }
+
+    @Override
+    public void session(SessionRecord session) {
+        sessions.restore(session);
+    }
+
+    @Override
+    public void value(byte[] keyValue) {
+        filling.load(keyValue);
+    }
+
+    @Override
+    public void visit(long index, Entry entry, boolean committed, boolean tagLost) {
+        sessions.onAppend(index, entry);
+        if (committed) {
+            sessions.onCommit(index);
+            committedBytes += entry.length();
+            firstIndex = index - entries.size();
+            entries.add(entry);
+            bytes += entry.memoryBytes();
+            if (bytes > StoreLoader.BATCH_BYTES) {
+                apply();
+            }
+        }
+    }
+
+    private void apply() {
+        if (snapshotIndex > 0) {
+            filling.finishLoad(snapshotIndex);
+            snapshotIndex = 0;
+        }
+        long first = firstIndex;
+        List<Entry> batch = List.copyOf(entries);
+        filling.write(bytes, () -> applier.apply(first, batch));
+        entries.clear();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,92 @@
+package io.tenure.replica;
+
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.config.Settings;
+import io.tenure.raft.HardState;
+import io.tenure.raft.Input;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Wakeup;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.MembersFile;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.format.TimeFile;
+import io.tenure.storage.repair.LostMetadata;
+import io.tenure.storage.repair.Repair;
+import io.tenure.storage.repair.RepairStage;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A node that repairs its files, put together: a stage and the way to its peers, nothing else. Once {@code done} has run, the
+ * folder is free and a {@link Replica} can be made. As there, production and simulation differ in the seams only.
+ */
+public final class ReplicaRepair {
+    private final Wakeup wakeup = new Wakeup();
+    private final RepairStage stage;
+
+    /**
+     * Takes the folder, and looks for what it lacks.
+     *
+     * @param lastIndex last entry that was durable here when this process came upon the damage; 0 if it does not know
+     * @throws io.tenure.storage.format.StorageException if peers can't help; the message says what to do
+     */
+    public ReplicaRepair(Settings settings, Dependencies dependencies, long lastIndex, Runnable done) {
+        new MembersFile(dependencies.disk(), settings.nodeFolder(), settings.nodeId())
+                .check(settings.memberIds(), settings.source().fileName());
+        // Alone, it has nobody to break its word to.
+        HardState forgotten =
+                settings.members().size() > 1 ? HardState.forgotten(dependencies.leaseMillisMax()) : HardState.INITIAL;
+        Repair repair = Repair.open(
+                dependencies.disk(),
+                settings.nodeFolder(),
+                new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
+                new LostMetadata(
+                        dependencies.random().nextLong(1, Long.MAX_VALUE),
+                        forgotten,
+                        settings.members().size() > 2,
+                        lastIndex));
+        if (settings.members().size() == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
+            repair.close();
+            throw new StorageException("Corrupt data: " + repair.problems().get(0)
+                    + ". This node is the only member, so no peer has an intact copy."
+                    + " To recover: restore the data directory from a backup");
+        }
+        if (settings.members().size() > 1) {
+            forgetTime(settings, dependencies, repair);
+        }
+        NodeIdentity identity = new NodeIdentity(
+                settings.clusterId(),
+                settings.nodeId(),
+                repair.incarnation(),
+                repair.bootCount(),
+                0,
+                repair.isRejoining());
+        KnownPeers known = new KnownPeers(List.of(), peers -> {}, settings.formatMax());
+        PeerInbox inbox = new PeerInbox(settings.peerIds(), RaftRings.PEER_MESSAGES_MAX, wakeup);
+        Inbox<Input> completions = new Inbox<>(RaftRings.COMPLETIONS_MAX, wakeup);
+        stage = new RepairStage(
+                repair,
+                settings.peerIds(),
+                dependencies.clock(),
+                inbox,
+                dependencies.links().connect(identity, known, inbox, completions),
+                () -> dependencies.afterDisk().accept(done));
+    }
+
+    /** Entries of peers come without the time of their leader, which may have gone back. The next leader or voter tells it. */
+    private static void forgetTime(Settings settings, Dependencies dependencies, Repair repair) {
+        try {
+            new TimeFile(dependencies.disk(), settings.nodeFolder()).delete();
+        } catch (IOException e) {
+            StorageException.closeAfter(e, repair);
+            throw StorageException.unusable(settings.nodeFolder(), e);
+        }
+    }
+
+    /** The only stage. */
+    public Replica.Part repairStage() {
+        return new Replica.Part(stage, wakeup);
+    }
+}

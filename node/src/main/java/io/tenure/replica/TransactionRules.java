@@ -1,0 +1,34 @@
+package io.tenure.replica;
+
+import io.tenure.cluster.MemberFormats;
+import io.tenure.storage.entry.Format;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * What this node's settings and the other members allow of transactions.
+ *
+ * @param members ids of all, {@code self} among them
+ */
+record TransactionRules(int valueBytesMax, int self, List<Integer> members, MemberFormats formats) {
+    /** Why the log may not switch to the latest format, for a client; null if it may. */
+    String objectionToSwitch() {
+        List<Integer> behind =
+                members.stream().filter(id -> allowedBy(id) < Format.LATEST).toList();
+        if (behind.isEmpty()) {
+            return null;
+        }
+        int last = behind.size() - 1;
+        String who = last == 0
+                ? "node " + behind.get(0) + " is"
+                : "nodes "
+                        + behind.subList(0, last).stream().map(String::valueOf).collect(Collectors.joining(", "))
+                        + " and " + behind.get(last) + " are";
+        return "deletes, conditions, counters, transactions and binary (non-UTF-8) data are refused until " + who
+                + " upgraded and started without formatMax: " + Format.FIRST;
+    }
+
+    private int allowedBy(int member) {
+        return member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST);
+    }
+}

@@ -1,0 +1,135 @@
+package io.tenure.replica.dump;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.Event;
+import io.tenure.storage.entry.LineFormat;
+import java.nio.charset.StandardCharsets;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The statements of {@code dump.txt}. Scripts look for them word for word. Three end without a period: heartbeat, new
+ * leader, and a follower's commit.
+ */
+public final class DumpStatements {
+    /** Longest operation that is told in full, in bytes; of a longer one the beginning is told, then {@code ...}. */
+    static final int OPERATION_BYTES_MAX = 8192;
+
+    private static final byte[] AND_MORE = bytes("...");
+    private static final byte[] TO_STATE_MACHINE = bytes(" to the state machine");
+    private static final byte[] TO_STATE_MACHINE_OF_LEADER = bytes(" to the state machine.");
+
+    private final int nodeId;
+    private final byte[] committed;
+    private final byte[] committedByLeader;
+
+    public DumpStatements(int nodeId) {
+        this.nodeId = nodeId;
+        this.committed = bytes("Node " + nodeId + " committed the entry ");
+        this.committedByLeader = bytes("Node " + nodeId + " (leader) committed the entry ");
+    }
+
+    /** Something the core did. */
+    public String of(Event event) {
+        return switch (event.kind()) {
+            case HEARTBEAT -> "Leader " + event.node() + " sending heartbeat & Renewing Lease";
+            case LEASE_RENEWAL_FAILED -> "Leader " + event.node() + " lease renewal failed. Stepping Down.";
+            case WAITING_FOR_OLD_LEASE -> "New Leader waiting for Old Leader Lease to timeout.";
+            case ELECTION_TIMEOUT -> "Node " + event.node() + " election timer timed out, Starting election.";
+            case BECAME_LEADER -> "Node " + event.node() + " became the leader for term " + event.term();
+            case APPEND_ACCEPTED -> "Node " + nodeId + " accepted AppendEntries RPC from " + event.node() + ".";
+            case APPEND_REJECTED -> "Node " + nodeId + " rejected AppendEntries RPC from " + event.node() + ".";
+            case VOTE_GRANTED -> "Vote granted for Node " + event.node() + " in term " + event.term() + ".";
+            case VOTE_DENIED -> "Vote denied for Node " + event.node() + " in term " + event.term() + ".";
+            case STEPPING_DOWN -> event.node() + " Stepping down";
+            case FOLLOWER_WENT_BACK, REJOINED, COMMITS_NOTHING, AWAITS_MEMBERS ->
+                throw new IllegalArgumentException("no statement: " + event);
+        };
+    }
+
+    /** A message could not be sent. */
+    String rpcFailed(int peer) {
+        return "Error occurred while sending RPC to Node " + peer + ".";
+    }
+
+    /** A client's request reached the leader. */
+    String received(String operation, String key, String value) {
+        String request = operation + " " + field(key) + (value == null ? "" : " " + field(value));
+        byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
+        int end = endOfTold(bytes, 0, bytes.length);
+        String told = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
+        return "Node " + nodeId + " (leader) received an " + told + " request.";
+    }
+
+    /**
+     * An entry was applied; the leader's statement is worded otherwise. These are many: they are made without garbage.
+     *
+     * @param to takes the statement, from its start; grows as needed
+     * @return length in bytes
+     */
+    int committed(Entry entry, boolean leader, MutableDirectBuffer to) {
+        byte[] before = leader ? committedByLeader : committed;
+        byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
+        int end = endOfOperation(entry);
+        int toldEnd = endOfTold(entry.bytes(), entry.offset(), end);
+        to.putBytes(0, before);
+        int at = before.length;
+        to.putBytes(at, entry.bytes(), entry.offset(), toldEnd - entry.offset());
+        at += toldEnd - entry.offset();
+        if (toldEnd < end) {
+            to.putBytes(at, AND_MORE);
+            at += AND_MORE.length;
+        }
+        to.putBytes(at, after);
+        return at + after.length;
+    }
+
+    /**
+     * Stands for statements that were left out.
+     *
+     * @param firstIndex smallest index of an entry among them; larger than {@code lastIndex} if there is none
+     */
+    static String leftOut(long count, long firstIndex, long lastIndex) {
+        String statements = "... " + count + (count == 1 ? " more statement" : " more statements");
+        if (firstIndex > lastIndex) {
+            return statements;
+        }
+        return statements
+                + (firstIndex == lastIndex ? ", entry " + firstIndex : ", entries " + firstIndex + " to " + lastIndex);
+    }
+
+    /** Where the line of the entry in logs.txt ends without the term, which is its last field. */
+    private static int endOfOperation(Entry entry) {
+        byte[] bytes = entry.bytes();
+        int start = entry.offset();
+        int end = start + entry.length();
+        while (end > start && bytes[end - 1] != ' ') {
+            end--;
+        }
+        return Math.max(start, end - 1);
+    }
+
+    /** Where what is told of an operation ends: not inside a character. */
+    private static int endOfTold(byte[] bytes, int start, int end) {
+        if (end - start <= OPERATION_BYTES_MAX) {
+            return end;
+        }
+        int cut = start + OPERATION_BYTES_MAX;
+        while ((bytes[cut] & 0xC0) == 0x80) {
+            cut--;
+        }
+        return cut;
+    }
+
+    /** As it stands in logs.txt, as far as it can be told at all. */
+    private static String field(String text) {
+        int chars = Math.min(text.length(), OPERATION_BYTES_MAX + 1);
+        if (chars < text.length() && Character.isHighSurrogate(text.charAt(chars - 1))) {
+            chars--;
+        }
+        return LineFormat.escape(text.substring(0, chars));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

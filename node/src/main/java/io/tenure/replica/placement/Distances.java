@@ -1,0 +1,42 @@
+package io.tenure.replica.placement;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Round trips between members.
+ *
+ * @param nanos from, to
+ */
+record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
+    static final long UNKNOWN = -1;
+
+    /** Between two members, as the one or else the other has measured it. */
+    long between(int from, int to) {
+        if (from == to) {
+            return 0;
+        }
+        Long there = measured(from, to);
+        Long back = there == null ? measured(to, from) : there;
+        return back == null ? UNKNOWN : back;
+    }
+
+    private Long measured(int from, int to) {
+        return nanos.containsKey(from) ? nanos.get(from).get(to) : null;
+    }
+
+    /** What the member would wait as leader until a majority has answered. */
+    long toMajority(int leader, List<Integer> members) {
+        List<Long> others = new ArrayList<>();
+        for (int member : members) {
+            long nanosBetween = between(leader, member);
+            if (member != leader && nanosBetween != UNKNOWN) {
+                others.add(nanosBetween);
+            }
+        }
+        int needed = members.size() / 2;
+        others.sort(null);
+        return needed == 0 ? 0 : others.size() < needed ? UNKNOWN : others.get(needed - 1);
+    }
+}

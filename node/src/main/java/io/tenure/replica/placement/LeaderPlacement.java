@@ -1,0 +1,161 @@
+package io.tenure.replica.placement;
+
+import io.tenure.cluster.PeerSender;
+import io.tenure.config.Settings;
+import io.tenure.config.Settings.Member;
+import io.tenure.config.SettingsPlacement;
+import io.tenure.model.Placement;
+import io.tenure.model.Placement.Outlook;
+import io.tenure.model.PlacementBoard;
+import io.tenure.raft.Input;
+import io.tenure.raft.PeerMessage;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.raft.Successor;
+import io.tenure.replica.placement.LeaderChoice.Candidate;
+import io.tenure.stage.LatencyHistogram;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has leadership go where it belongs: a leader looks at its followers once an election timeout, and hands over as on request of an
+ * operator when {@link LeaderChoice} says so. Has no timer of its own: whoever leads or follows has a turn with every heartbeat.
+ * Confined to the raft agent's thread.
+ */
+public final class LeaderPlacement {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);
+
+    /** Fewer requests say too little of where clients are. */
+    private static final int REQUESTS_MIN = 100;
+
+    private final List<Member> members;
+    private final List<Integer> ids;
+    private final Map<Integer, Integer> ranks = new HashMap<>();
+    private final boolean byLatency;
+    private final PlacementBoard board;
+    private final LeaderChoice choice;
+    private final PeerRoundTrips roundTrips;
+    private final LeadershipLog leadership = new LeadershipLog();
+    private boolean leads;
+    /** The last look, or when this leadership began. */
+    private long lookedNanos;
+    /** What was committed at the last look: who has that by now has caught up. Nobody has before the first look. */
+    private long lookedCommitIndex;
+    /** The one that is to take over, or {@link LeaderChoice#NOBODY}. */
+    private int successor = LeaderChoice.NOBODY;
+
+    public LeaderPlacement(Settings settings, PlacementBoard board) {
+        this.members = settings.members();
+        this.ids = members.stream().map(Member::id).toList();
+        SettingsPlacement wanted = settings.placement();
+        members.forEach(member -> ranks.put(member.id(), wanted.rank(member)));
+        this.byLatency = wanted.byLatency();
+        this.board = board;
+        this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
+        this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
+    }
+
+    /** The round trips that were measured, by peer. Any thread. */
+    public SortedMap<Integer, LatencyHistogram> roundTrips() {
+        return roundTrips.durations();
+    }
+
+    /** Takes in what is about distances. */
+    public void receive(long now, int from, PeerMessage message) {
+        roundTrips.receive(now, from, message);
+    }
+
+    /** Hands over what is to be sent to peers. */
+    public void send(PeerSender sender) {
+        roundTrips.send(sender);
+    }
+
+    /** Once a turn; the transfer that the core is to begin, or null. */
+    public Input.Transfer turn(long now, Raft raft) {
+        roundTrips.turn(now);
+        if (ids.size() > 1) {
+            leadership.look(raft);
+        }
+        if (raft.leader() != Raft.NO_LEADER) {
+            choice.onLeader(now, raft.leader(), raft.currentTerm());
+        }
+        if (raft.role() != Role.LEADER) {
+            if (leads) {
+                board.placement().set(null);
+                leads = false;
+                successor = LeaderChoice.NOBODY;
+            }
+            return null;
+        }
+        if (!leads) {
+            // Not at once: clients wait for the first turns of a leader, and this has time.
+            leads = true;
+            // Of an earlier leadership, and nobody may have asked anything since.
+            board.clients().set(List.of());
+            lookedNanos = now;
+            lookedCommitIndex = Long.MAX_VALUE;
+        }
+        if (raft.holdsRequests()) {
+            return null;
+        }
+        if (successor != LeaderChoice.NOBODY) {
+            choice.onFailure(successor);
+            LOGGER.info(
+                    "node {} did not take over leadership: the next attempt comes once it has been healthy for {} ms",
+                    successor,
+                    choice.settleMillis(successor));
+            successor = LeaderChoice.NOBODY;
+        }
+        if (now - lookedNanos < raft.timing().electionTimeoutMinNanos()) {
+            return null;
+        }
+        successor = look(now, raft);
+        return successor == LeaderChoice.NOBODY ? null : new Input.Transfer(Input.NO_TICKET, successor, Long.MAX_VALUE);
+    }
+
+    private int look(long now, Raft raft) {
+        SortedMap<Integer, Boolean> fit = new TreeMap<>();
+        for (Successor each : raft.successors()) {
+            fit.put(each.node(), each.isFit() && each.matchIndex() >= lookedCommitIndex);
+        }
+        fit.put(raft.leader(), true);
+        lookedNanos = now;
+        lookedCommitIndex = raft.commitIndex();
+
+        WaitForecast forecast =
+                new WaitForecast(ids, roundTrips.distances(), board.clients().get());
+        boolean waitsCount = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
+        List<Outlook> outlooks = new ArrayList<>();
+        List<Candidate> others = new ArrayList<>();
+        Candidate present = null;
+        for (Member member : members) {
+            int id = member.id();
+            Placement.Waits waits = forecast.of(id);
+            outlooks.add(new Outlook(id, member.region(), ranks.get(id), fit.get(id), waits));
+            double waitNanos = waitsCount && waits != null ? forecast.meanNanos(waits) : Double.NaN;
+            Candidate candidate = new Candidate(id, fit.get(id), waitNanos);
+            if (id == raft.leader()) {
+                present = candidate;
+            } else {
+                others.add(candidate);
+            }
+        }
+        board.placement().set(new Placement(outlooks, Math.round(forecast.reads()), Math.round(forecast.writes())));
+        int chosen = choice.choose(now, present, others);
+        if (chosen != LeaderChoice.NOBODY) {
+            LOGGER.info(
+                    "transferring leadership to node {}: it is preferred or closer"
+                            + " to the clients, and has been healthy for {} ms",
+                    chosen,
+                    choice.settleMillis(chosen));
+        }
+        return chosen;
+    }
+}

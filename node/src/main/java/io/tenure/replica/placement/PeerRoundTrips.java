@@ -1,0 +1,108 @@
+package io.tenure.replica.placement;
+
+import io.tenure.cluster.PeerSender;
+import io.tenure.cluster.Ping;
+import io.tenure.cluster.Pong;
+import io.tenure.raft.PeerMessage;
+import io.tenure.stage.LatencyHistogram;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How far the members are from each other: this node pings each of them now and then, and their answers say what they have
+ * measured themselves. What was measured stays known, as a node that is gone for a while comes back to where it was. Confined to
+ * the raft agent's thread.
+ */
+final class PeerRoundTrips {
+    static final long EVERY_NANOS = 2_000_000_000L;
+
+    /** The shortest of so many counts: load on a node makes its answers late, the leader's most, but not the way longer. */
+    private static final int SAMPLES_MAX = 9;
+
+    private final int self;
+    private final List<Integer> peers;
+    private final SortedMap<Integer, List<Long>> samples = new TreeMap<>();
+    private final SortedMap<Integer, SortedMap<Integer, Long>> told = new TreeMap<>();
+    private final SortedMap<Integer, LatencyHistogram> durations = new TreeMap<>();
+    private final List<Integer> answersDue = new ArrayList<>();
+    private final List<Long> answers = new ArrayList<>();
+    private long number = Ping.NUMBER_MIN;
+    private boolean pinged;
+    private long pingedNanos;
+    private boolean pingDue;
+
+    PeerRoundTrips(int self, List<Integer> members) {
+        this.self = self;
+        this.peers = members.stream().filter(each -> each != self).toList();
+        peers.forEach(peer -> durations.put(peer, new LatencyHistogram()));
+    }
+
+    /** All that were measured, by peer. Any thread. */
+    SortedMap<Integer, LatencyHistogram> durations() {
+        return durations;
+    }
+
+    void receive(long now, int from, PeerMessage message) {
+        if (message instanceof Ping ping) {
+            answersDue.add(from);
+            answers.add(ping.number());
+        } else if (message instanceof Pong pong) {
+            onPong(now, from, pong);
+        }
+    }
+
+    private void onPong(long now, int from, Pong pong) {
+        SortedMap<Integer, Long> roundTrips = new TreeMap<>();
+        pong.roundTrips().forEach(each -> roundTrips.put(each.peer(), each.nanos()));
+        told.put(from, roundTrips);
+        if (pong.number() == number) {
+            List<Long> newest = samples.computeIfAbsent(from, peer -> new ArrayList<>());
+            newest.add(now - pingedNanos);
+            durations.get(from).add(now - pingedNanos);
+            if (newest.size() > SAMPLES_MAX) {
+                newest.remove(0);
+            }
+        }
+    }
+
+    /** Notes whether it is time to ping again. */
+    void turn(long now) {
+        if (!pinged || now - pingedNanos >= EVERY_NANOS) {
+            pinged = true;
+            pingedNanos = now;
+            pingDue = true;
+            number++;
+        }
+    }
+
+    /** Hands over what is to be sent. What is lost is not missed. */
+    void send(PeerSender sender) {
+        for (int i = 0; i < answersDue.size(); i++) {
+            sender.send(answersDue.get(i), new Pong(answers.get(i), measured()));
+        }
+        answersDue.clear();
+        answers.clear();
+        if (pingDue) {
+            pingDue = false;
+            peers.forEach(peer -> sender.send(peer, new Ping(number)));
+        }
+    }
+
+    private List<Pong.RoundTrip> measured() {
+        List<Pong.RoundTrip> measured = new ArrayList<>();
+        samples.forEach((peer, newest) -> measured.add(new Pong.RoundTrip(peer, Collections.min(newest))));
+        return measured;
+    }
+
+    /** All that is known, from and to. */
+    Distances distances() {
+        SortedMap<Integer, SortedMap<Integer, Long>> all = new TreeMap<>(told);
+        SortedMap<Integer, Long> own = new TreeMap<>();
+        samples.forEach((peer, newest) -> own.put(peer, Collections.min(newest)));
+        all.put(self, own);
+        return new Distances(all);
+    }
+}

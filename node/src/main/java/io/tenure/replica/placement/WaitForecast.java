@@ -1,0 +1,119 @@
+package io.tenure.replica.placement;
+
+import io.tenure.model.ClientGroup;
+import io.tenure.model.Placement.Waits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * What clients would wait for distance alone if a member led: a read takes the round trip to the leader, a write that and the
+ * leader's to its nearest majority. Disks and queues come on top, wherever the leader is.
+ */
+final class WaitForecast {
+    private final List<Integer> members;
+    private final Distances distances;
+    private final List<ClientGroup> groups;
+    private final double reads;
+    private final double writes;
+
+    /** Rests on these groups; if none has asked for anything, on one at each member whose distances are known. */
+    WaitForecast(List<Integer> members, Distances distances, List<ClientGroup> groups) {
+        this.members = members;
+        this.distances = distances;
+        this.reads = groups.stream().mapToDouble(ClientGroup::reads).sum();
+        this.writes = groups.stream().mapToDouble(ClientGroup::writes).sum();
+        this.groups = reads + writes > 0 ? groups : oneAtEach(members, distances);
+    }
+
+    private static List<ClientGroup> oneAtEach(List<Integer> members, Distances distances) {
+        List<ClientGroup> groups = new ArrayList<>();
+        for (int member : members) {
+            if (distances.toMajority(member, members) != Distances.UNKNOWN) {
+                groups.add(new ClientGroup(member, 1, 1, new TreeMap<>()));
+            }
+        }
+        return groups;
+    }
+
+    double reads() {
+        return reads;
+    }
+
+    double writes() {
+        return writes;
+    }
+
+    /** Null if too little is known. */
+    Waits of(int leader) {
+        long commitNanos = distances.toMajority(leader, members);
+        if (commitNanos == Distances.UNKNOWN) {
+            return null;
+        }
+        Waiting forReads = new Waiting();
+        Waiting forWrites = new Waiting();
+        for (ClientGroup group : groups) {
+            long nanos = nanosTo(leader, group);
+            if (nanos == Distances.UNKNOWN) {
+                return null;
+            }
+            // Who has only read so far tells where writes will come from, too, if nobody has written.
+            forReads.add(nanos, reads > 0 ? group.reads() : group.reads() + group.writes());
+            forWrites.add(nanos, writes > 0 ? group.writes() : group.reads() + group.writes());
+        }
+        return new Waits(
+                forReads.meanNanos(),
+                forReads.p99Nanos(),
+                forWrites.meanNanos() + commitNanos,
+                forWrites.p99Nanos() + commitNanos);
+    }
+
+    /** The way to the leader, of many requests. */
+    private static final class Waiting {
+        private static final double P99 = 0.99;
+
+        private final NavigableMap<Long, Double> requests = new TreeMap<>();
+        private double sumNanos;
+        private double count;
+
+        void add(long nanos, double requestsOfGroup) {
+            requests.merge(nanos, requestsOfGroup, Double::sum);
+            sumNanos += requestsOfGroup * nanos;
+            count += requestsOfGroup;
+        }
+
+        long meanNanos() {
+            return Math.round(sumNanos / count);
+        }
+
+        long p99Nanos() {
+            double counted = 0;
+            for (Map.Entry<Long, Double> each : requests.entrySet()) {
+                counted += each.getValue();
+                if (counted >= P99 * count) {
+                    return each.getKey();
+                }
+            }
+            return requests.lastKey();
+        }
+    }
+
+    /** What a request takes on average; as many reads as writes if there were none. */
+    double meanNanos(Waits waits) {
+        return reads + writes > 0
+                ? (reads * waits.readMeanNanos() + writes * waits.writeMeanNanos()) / (reads + writes)
+                : (waits.readMeanNanos() + waits.writeMeanNanos()) / 2.0;
+    }
+
+    /** As the clients have measured it, or else by way of the member that they are nearest to. */
+    private long nanosTo(int leader, ClientGroup group) {
+        Long told = group.roundTripNanos().get(leader);
+        if (told != null) {
+            return told;
+        }
+        long rest = distances.between(group.nearest(), leader);
+        return rest == Distances.UNKNOWN ? rest : rest + group.roundTripNanos().getOrDefault(group.nearest(), 0L);
+    }
+}

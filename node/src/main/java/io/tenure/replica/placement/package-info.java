@@ -1,0 +1,2 @@
+/** Automatic transfer of leadership to the member that serves the clients best. */
+package io.tenure.replica.placement;

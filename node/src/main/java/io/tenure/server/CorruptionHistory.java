@@ -1,0 +1,32 @@
+package io.tenure.server;
+
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.StorageException;
+
+/**
+ * Damage that this process has come upon, so that it does not repair the same place for ever: a disk that does not keep what it
+ * is given must be replaced. Confined to one thread.
+ */
+final class CorruptionHistory {
+    /** So many times in a row one place may be damaged. */
+    private static final int TIMES_MAX = 3;
+
+    private String place = "";
+    private int times;
+
+    /**
+     * Takes damage down that is to be repaired now.
+     *
+     * @param wasGood whether all files were read and found good since the last time
+     * @throws StorageException if repairs lead nowhere
+     */
+    void add(CorruptionException damage, boolean wasGood) {
+        times = damage.place().equals(place) && !wasGood ? times + 1 : 1;
+        place = damage.place();
+        if (times > TIMES_MAX) {
+            throw new StorageException(damage.getMessage() + ". The data is corrupt again after " + TIMES_MAX
+                    + " repairs in a row, so the disk is unreliable. To recover: replace the"
+                    + " disk, run \"tenure rejoin --conf FILE\", and start the node");
+        }
+    }
+}

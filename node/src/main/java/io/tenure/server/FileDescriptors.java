@@ -1,0 +1,54 @@
+package io.tenure.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.tenure.api.http.HttpPort;
+import io.tenure.config.Settings;
+import io.tenure.transport.client.ClientServerLimits;
+import io.tenure.transport.peer.PeerServer;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sees to it that connections leave enough file descriptors for what a node can't do without: its files, and its peers. */
+final class FileDescriptors {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FileDescriptors.class);
+
+    /** Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to look for rot, to give back room. */
+    private static final int FILES_MAX = 24;
+
+    private FileDescriptors() {}
+
+    /** How many clients may connect to each listener; says so if that is less than the settings want, and it is to. */
+    static int connectionsMax(Settings settings, boolean tells) {
+        int wanted = settings.limits().connectionsMax();
+        int listeners = settings.listeners();
+        int members = settings.members().size();
+        OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+        if (!(system instanceof UnixOperatingSystemMXBean unix)) {
+            return wanted;
+        }
+        // The other listeners refuse, too, and have this node connect to the members' client ports.
+        long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
+        taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
+        long most = Math.max(
+                1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
+        if (most < wanted && tells) {
+            LOGGER.warn(
+                    "limits.connectionsMax is {}, but the limit on open files is {} (raise it with ulimit -n, or"
+                            + " LimitNOFILE in the systemd unit), so the node accepts only {} client connections{}",
+                    wanted,
+                    unix.getMaxFileDescriptorCount(),
+                    most,
+                    listeners == 1 ? "" : " on each of its " + listeners + " listeners");
+        }
+        return Math.toIntExact(most);
+    }
+
+    /** The same, with what the system says. One client may always connect, to see what is wrong. */
+    static long connectionsMax(int wanted, int members, long limit, long open) {
+        int peers = PeerServer.openMax(members) + members;
+        long left = limit - open - FILES_MAX - peers - ClientServerLimits.REFUSALS_MAX;
+        return Math.max(1, Math.min(wanted, left));
+    }
+}

@@ -1,0 +1,264 @@
+package io.tenure.server.cli;
+
+import ch.qos.logback.classic.Level;
+import io.tenure.command.CommandProcess;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.server.AbsentAddressException;
+import io.tenure.server.NodeProcess;
+import io.tenure.server.TenureNode;
+import io.tenure.server.demo.DemoCommand;
+import io.tenure.server.demo.DemoException;
+import io.tenure.server.warmup.JitWarmup;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.MembersFile;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.JournalFailure;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.security.Security;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * The command line of a node. Each error is printed as one message on standard error. The exit code says whether the node refused
+ * to start ({@value #REFUSED}, or {@value #NOT_YET} if the cause may be temporary) or failed while it was running ({@value #FAILED}).
+ */
+@Command(
+        description = "Runs a node of a Tenure cluster until it receives Ctrl-C or SIGTERM.",
+        versionProvider = Main.Version.class,
+        subcommands = {DemoCommand.class, VerifyCommand.class, RejoinCommand.class, BeginCommand.class},
+        mixinStandardHelpOptions = true,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:The command succeeded.",
+            "1:The node refused to start, or the command failed.",
+            "2:The node failed while it was running.",
+            "75:The node's address is not available yet. A later start may succeed.",
+            "143:The node was stopped with SIGTERM (130 after Ctrl-C)."
+        },
+        sortOptions = false)
+final class Main implements Callable<Integer> {
+    /** The arguments or settings are invalid, the data is unusable, or a port is in use. */
+    static final int REFUSED = 1;
+
+    /** The node failed while it was running. */
+    static final int FAILED = 2;
+
+    /** An address to listen on does not exist yet, or its name does not resolve. This is EX_TEMPFAIL of sysexits.h. */
+    static final int NOT_YET = 75;
+
+    /** The time limit for a shutdown. A write that is not synced by then was never acknowledged. */
+    private static final long STOP_MILLIS_MAX = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Main.class);
+    private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
+
+    private final NodeProcess.Starter starter;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--conf",
+            paramLabel = "FILE",
+            description =
+                    "The node's settings file, in YAML. The sample node0.yaml and docs/configuration.md explain every setting.")
+    private String conf;
+
+    @Option(names = "--check", description = "Validate the settings, print a summary of them, and exit.")
+    private boolean check;
+
+    private Main(NodeProcess.Starter starter) {
+        this.starter = starter;
+    }
+
+    /**
+     * Runs a node.
+     *
+     * @param args as given on the command line
+     */
+    public static void main(String[] args) {
+        if (System.getProperty(LEAK_DETECTION) == null) {
+            // It takes a stack trace for one in 128 buffers; bench.jar fuzz-ports looks for leaks.
+            System.setProperty(LEAK_DETECTION, "disabled");
+        }
+        // The JVM would remember names for 30 s, and a peer that is back under another address would be away as long.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        if (Boolean.getBoolean(DemoCommand.CHILD_PROPERTY)) {
+            Thread watcher = new Thread(Main::exitAtEndOfInput, "tenure-demo-watcher");
+            watcher.setDaemon(true);
+            watcher.start();
+        }
+        int code = CommandProcess.run(
+                programName(),
+                REFUSED,
+                args,
+                (out, err, typed) ->
+                        commandLine(TenureNode::start).setOut(out).setErr(err).execute(typed));
+        // Once the shutdown hook runs, the process is on its way out, and a second exit would wait for the first for
+        // ever.
+        if (code != CommandLine.ExitCode.OK) {
+            System.exit(code);
+        }
+    }
+
+    /** The operating system closes the pipe from the demo however the demo ends, even after kill -9. */
+    private static void exitAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            LOG.warn("cannot read the pipe from the demo: {}", e.getMessage());
+        }
+        System.exit(CommandLine.ExitCode.OK);
+    }
+
+    /** The name that begins each error message. */
+    private static String programName() {
+        String typed = System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "node.jar");
+        return typed.substring(typed.lastIndexOf('/') + 1);
+    }
+
+    /** Returns the command line, which starts nodes with the given starter. */
+    static CommandLine commandLine(NodeProcess.Starter starter) {
+        CommandLine line = new CommandLine(new Main(starter)).setExpandAtFiles(false); // A name is what was typed.
+        line.setCommandName(System.getProperty(DemoCommand.LAUNCHER_PROPERTY, "java -jar node.jar"));
+        line.setParameterExceptionHandler(Main::refuseUsage);
+        line.setExecutionExceptionHandler(Main::report);
+        return line;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (conf == null || conf.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--conf FILE is missing");
+        }
+        Settings settings = Settings.load(conf);
+        if (check) {
+            new MembersFile(new FileDisk(), settings.nodeFolder(), settings.nodeId())
+                    .check(settings.memberIds(), settings.source().fileName());
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(conf + " is valid");
+            out.println(settings.summary());
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        }
+        run(settings);
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void run(Settings settings) throws InterruptedException, RanException {
+        logFrom(settings.logLevel());
+        LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
+        JitWarmup rehearsals = JitWarmup.begin(settings.toParameters());
+        NodeProcess node = start(settings);
+        rehearsals.onStarted();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
+        Throwable failure = node.awaitStop();
+        if (failure != null) {
+            throw new RanException(failure);
+        }
+    }
+
+    private NodeProcess start(Settings settings) {
+        try {
+            return starter.start(settings);
+        } catch (OutOfMemoryError e) {
+            throw settings.source()
+                    .refuse(
+                            "limits",
+                            "sum of all",
+                            "the JVM has too little memory: " + e.getMessage(),
+                            "smaller limits, or a larger -Xmx");
+        }
+    }
+
+    /** Runs in the shutdown hook, so that SIGTERM and Ctrl-C let writes finish. The wait is limited, because a disk may hang. */
+    private static void stop(NodeProcess node) {
+        LOG.info("stopping");
+        Thread closing = new Thread(node::close, "tenure-close");
+        closing.setDaemon(true);
+        closing.start();
+        try {
+            closing.join(STOP_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (closing.isAlive()) {
+            LOG.error(
+                    "the node did not stop within {} ms, perhaps because the disk hangs; exiting anyway",
+                    STOP_MILLIS_MAX);
+            Runtime.getRuntime().halt(FAILED);
+        }
+        LOG.info("stopped");
+    }
+
+    private static void logFrom(Settings.LogLevel level) {
+        Logger root = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        ((ch.qos.logback.classic.Logger) root).setLevel(Level.toLevel(level.name()));
+    }
+
+    private static int refuseUsage(ParameterException refused, String[] args) {
+        CommandLine line = refused.getCommandLine();
+        String message = refused.getMessage();
+        if (refused instanceof UnmatchedArgumentException unmatched) {
+            String argument = unmatched.getUnmatched().get(0);
+            message = (argument.startsWith("-") ? "unknown option " : "unexpected argument ")
+                    + SettingsException.quote(argument);
+        }
+        print(line, message.lines().findFirst().orElse("bad usage") + "; see --help");
+        return REFUSED;
+    }
+
+    private static int report(Exception thrown, CommandLine line, CommandLine.ParseResult result) {
+        boolean ran = thrown instanceof RanException;
+        Throwable failure = ran ? thrown.getCause() : thrown;
+        boolean isForUsers = failure instanceof SettingsException
+                || failure instanceof DemoException
+                || failure instanceof StorageException
+                || failure instanceof JournalFailure;
+        if (!isForUsers) {
+            LOG.error("internal error", failure);
+        }
+        print(line, isForUsers ? failure.getMessage() : "internal error: " + failure);
+        if (ran) {
+            return FAILED;
+        }
+        return failure instanceof AbsentAddressException ? NOT_YET : REFUSED;
+    }
+
+    private static void print(CommandLine line, String message) {
+        PrintWriter err = line.getErr();
+        err.println(programName() + ": " + message);
+        err.flush();
+    }
+
+    /** Marks a failure that happened after the node had started. */
+    private static final class RanException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RanException(Throwable cause) {
+            super(cause);
+        }
+    }
+
+    /** What {@code --version} prints. */
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"tenure " + TenureVersion.current()};
+        }
+    }
+}

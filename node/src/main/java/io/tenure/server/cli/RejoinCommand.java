@@ -1,0 +1,102 @@
+package io.tenure.server.cli;
+
+import io.tenure.command.FileNames;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsTiming;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.MembersFile;
+import io.tenure.storage.wal.Rejoin;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code node.jar rejoin}: has a stopped node come back as a member that holds nothing, and votes only once it has caught up. */
+@Command(
+        name = "rejoin",
+        description = {
+            "Prepares a stopped node to rejoin its cluster empty, after its data directory"
+                    + " was lost, corrupted beyond repair, or replaced by an old copy.",
+            "The old data directory is kept under another name. When you start the"
+                    + " node, it fetches all data from the leader. It votes again once it"
+                    + " has caught up and every other member has responded to it."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
+        sortOptions = false)
+public final class RejoinCommand implements Callable<Integer> {
+    /** Without the one that rejoins there must be a majority. */
+    private static final int MEMBERS_MIN = 3;
+
+    private final Disk disk;
+    private final RandomGenerator random;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings file (YAML).")
+    private String conf;
+
+    RejoinCommand(Disk disk, RandomGenerator random) {
+        this.disk = disk;
+        this.random = random;
+    }
+
+    /** As a node's command line has it. */
+    RejoinCommand() {
+        this(new FileDisk(), new SecureRandom());
+    }
+
+    @Override
+    public Integer call() {
+        if (conf.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--conf FILE is missing");
+        }
+        Settings settings = Settings.load(conf);
+        if (settings.members().size() < MEMBERS_MIN) {
+            throw settings.source()
+                    .refuse(
+                            "members",
+                            settings.members().size() + " of them",
+                            "a rejoin needs the other members to be a majority, so that"
+                                    + " they can elect a leader to fetch the data from",
+                            MEMBERS_MIN + " members or more");
+        }
+        String folder = settings.nodeFolder();
+        new MembersFile(disk, folder, settings.nodeId())
+                .check(settings.memberIds(), settings.source().fileName());
+        String old = begin(disk, settings, random, SettingsTiming.LEASE_MILLIS_MAX);
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("Node " + settings.nodeId() + " of cluster " + settings.clusterId()
+                + " will rejoin with an empty data directory: " + FileNames.inFull(folder));
+        out.println(
+                old == null
+                        ? "There was no previous data directory."
+                        : "The previous data directory is kept as " + FileNames.inFull(old));
+        out.println("Next, start the node while all other members are running. It votes again once"
+                + " each of them has responded, it has caught up with the leader, and "
+                + SettingsTiming.LEASE_MILLIS_MAX / 1000 + " s have passed. It then logs \"has rejoined\".");
+        out.println(
+                "Until then, do not rejoin another member, unless fewer than half of the members would be rejoining.");
+        out.flush();
+        return CommandLine.ExitCode.OK;
+    }
+
+    /** Does it; returns where the old folder is now, null if there was none. */
+    public static String begin(Disk disk, Settings settings, RandomGenerator random, long leaseMillisMax) {
+        return Rejoin.begin(
+                disk,
+                settings.nodeFolder(),
+                new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
+                leaseMillisMax,
+                random);
+    }
+}

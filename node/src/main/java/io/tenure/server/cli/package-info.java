@@ -1,0 +1,2 @@
+/** The {@code tenure} command and its subcommands. */
+package io.tenure.server.cli;

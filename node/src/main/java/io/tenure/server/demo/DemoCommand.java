@@ -1,0 +1,213 @@
+package io.tenure.server.demo;
+
+import io.tenure.server.demo.DemoPorts.Use;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command line of {@code tenure demo}, and what it prints. It fails with a {@link DemoException}. */
+@Command(
+        name = "demo",
+        description = {
+            "Runs a three-node cluster on this machine until you press Ctrl-C.",
+            "The nodes listen on 127.0.0.1 only. Their data is kept for the next start."
+        },
+        sortOptions = false)
+public final class DemoCommand implements Callable<Integer> {
+    /** The system property with the name by which the launcher was called. It is not set with {@code java -jar}. */
+    public static final String LAUNCHER_PROPERTY = "tenure.command";
+
+    /** The system property that makes a node exit when its standard input closes, which happens if the demo is killed. */
+    public static final String CHILD_PROPERTY = "tenure.demo.child";
+
+    /** The launcher puts the nodes' JVM options into this variable. */
+    private static final String JVM_VARIABLE = "TENURE_DEMO_JVM";
+
+    private static final String DATA_DEFAULT = "tenure-demo";
+    private static final String ROW = "%-4s  %-7s  %-15s  %-15s  %s%n";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The directory for the nodes' data, settings and logs (default: ${DEFAULT-VALUE}).")
+    private String data = DATA_DEFAULT;
+
+    @Option(
+            names = "--base-port",
+            paramLabel = "P",
+            description =
+                    "Node N uses port P+200+N for clients, P+100+N for peers, P+260+N for Redis, P+270+N for Redis"
+                            + " Cluster and P+280+N for HTTP (default: ${DEFAULT-VALUE}).")
+    private int basePort = DemoPorts.BASE_DEFAULT;
+
+    @Option(
+            names = "--restart",
+            paramLabel = "ID",
+            description = "Restart node 0, 1 or 2 of the demo that is running in DIR, for example after you killed it.")
+    private Integer restart;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    @SuppressWarnings("unused") // The parser acts on it.
+    private boolean isHelpRequested;
+
+    /** Called by the parser. */
+    public DemoCommand() {}
+
+    @Override
+    public Integer call() throws DemoException, InterruptedException {
+        check(!data.isEmpty(), "--data must name a directory");
+        check(
+                basePort >= DemoPorts.BASE_MIN && basePort <= DemoPorts.BASE_MAX,
+                "--base-port must be from " + DemoPorts.BASE_MIN + " to " + DemoPorts.BASE_MAX + ", not " + basePort);
+        check(
+                restart == null || (restart >= 0 && restart < DemoPorts.NODES),
+                "--restart must be 0, 1 or 2, not " + restart);
+        DemoDirectory directory = new DemoDirectory(data);
+        try {
+            if (restart == null) {
+                run(directory, new DemoPorts(basePort));
+            } else {
+                requestRestart(directory, restart);
+            }
+        } catch (IOException e) {
+            throw new DemoException("the demo in " + directory.absoluteName() + " failed: " + e, e);
+        }
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void check(boolean isValid, String message) {
+        if (!isValid) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    private void run(DemoDirectory directory, DemoPorts ports) throws DemoException, IOException, InterruptedException {
+        if (!directory.hasRunningDemo()) { // Otherwise its lock gives the clearer error.
+            ports.checkFree();
+        }
+        FileChannel lock = directory.createAndLock();
+        try (lock) {
+            directory.writeSettings(ports);
+            DemoCluster cluster = new DemoCluster(nodeCommand(), directory, ports, out());
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(cluster, directory), "tenure-stop"));
+            try {
+                out().println("Starting three nodes. The data directory is " + directory.absoluteName());
+                if (cluster.start()) {
+                    printCluster(cluster, ports, directory);
+                    cluster.supervise(node -> out().println("To restart it, run: " + restartCommand(node, directory)));
+                }
+            } finally {
+                cluster.stop();
+            }
+        }
+    }
+
+    private void stopOnSignal(DemoCluster cluster, DemoDirectory directory) {
+        try {
+            if (cluster.stop()) {
+                out().println("\nThe demo has stopped. Its data remains in " + directory.absoluteName());
+            }
+        } catch (IOException | InterruptedException e) {
+            spec.commandLine().getErr().println("The demo did not stop cleanly: " + e);
+        }
+    }
+
+    private static List<String> nodeCommand() {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        String options = System.getenv().getOrDefault(JVM_VARIABLE, "").strip();
+        if (!options.isEmpty()) {
+            command.addAll(List.of(options.split("\\s+")));
+        }
+        String launcher = System.getProperty(LAUNCHER_PROPERTY);
+        if (launcher != null) {
+            command.add("-D" + LAUNCHER_PROPERTY + "=" + launcher);
+        }
+        command.addAll(List.of("-D" + CHILD_PROPERTY + "=true", "-jar", System.getProperty("java.class.path")));
+        return command;
+    }
+
+    private void printCluster(DemoCluster cluster, DemoPorts ports, DemoDirectory directory) {
+        PrintWriter out = out();
+        out.printf("%n" + ROW, "NODE", "PID", "CLIENT", "REDIS", "HTTP");
+        for (int node = 0; node < DemoPorts.NODES; node++) {
+            out.printf(
+                    ROW,
+                    node,
+                    cluster.pid(node),
+                    ports.address(Use.CLIENT, node),
+                    ports.address(Use.REDIS, node),
+                    ports.address(Use.HTTP, node));
+        }
+        String launcher = System.getProperty(LAUNCHER_PROPERTY, "");
+        String kv = quoted(launcher.substring(0, launcher.lastIndexOf('/') + 1) + "kv")
+                + (basePort == DemoPorts.BASE_DEFAULT ? "" : " --cluster " + ports.cluster());
+        out.println("\nTry these commands in another terminal:");
+        out.println("  " + kv + " set greeting hello");
+        out.println("  redis-cli -p " + ports.port(Use.REDIS, 0) + " get greeting");
+        out.println("  curl " + ports.address(Use.HTTP, 0) + "/keys/greeting");
+        out.println("\nTo see a failover, kill a node by its PID. To restart node 0, for example, run:");
+        out.println("  " + restartCommand(0, directory));
+        out.println("\nThe cluster is ready. Press Ctrl-C to stop it.");
+    }
+
+    private String restartCommand(int node, DemoDirectory directory) {
+        String launcher = System.getProperty(LAUNCHER_PROPERTY);
+        return (launcher == null ? "java -jar " + quoted(System.getProperty("java.class.path")) : quoted(launcher))
+                + " demo --restart " + node + " --data " + quoted(directory.absoluteName());
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** The running demo starts the node, so that it also stops the node at its end. It deletes the request when it is done. */
+    private void requestRestart(DemoDirectory directory, int node) throws DemoException, IOException {
+        checkRunning(directory);
+        Files.writeString(directory.restartRequest(node), "");
+        long deadline =
+                System.nanoTime() + DemoCluster.START_TIME_MAX.multipliedBy(2).toNanos();
+        while (Files.exists(directory.restartRequest(node))) {
+            checkRunning(directory);
+            if (System.nanoTime() - deadline > 0) {
+                throw new DemoException("the demo did not restart node " + node + ". Check whether it is paused.");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DemoCluster.POLL_MILLIS));
+        }
+        if (!Files.exists(directory.pid(node))) {
+            throw new DemoException("node " + node + " did not start. " + directory.lastLines(node));
+        }
+        out().println("Node " + node + " is running again, with PID "
+                + Files.readString(directory.pid(node)).strip() + ".");
+    }
+
+    private static void checkRunning(DemoDirectory directory) throws DemoException, IOException {
+        if (!directory.hasRunningDemo()) {
+            throw new DemoException("no demo is running in " + directory.absoluteName()
+                    + ". If it uses another directory, name that with --data.");
+        }
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,87 @@
+package io.tenure.server.metrics;
+
+import io.tenure.stage.LatencyHistogram;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Gathers the metrics of one scrape in Prometheus' text format 0.0.4. Scrapes are too rare to be compiled, and interpreted, the model
+ * and writer of Prometheus' own library take longer than all else of one. Labels are given as name, value, name, value.
+ */
+final class MetricText {
+    private static final List<String> BOUNDS = IntStream.range(0, LatencyHistogram.BUCKETS)
+            .mapToObj(bucket -> number(LatencyHistogram.boundSeconds(bucket)))
+            .toList();
+
+    /** The lines of one name must stand together. */
+    private final Map<String, StringBuilder> families = new LinkedHashMap<>();
+
+    void gauge(String name, String help, Number value, String... labels) {
+        line(family(name, "gauge", help), name, pairs(labels), number(value.doubleValue()));
+    }
+
+    /** Its name gets {@code _total} at its end. */
+    void counter(String name, String help, Number value, String... labels) {
+        String total = name + "_total";
+        line(family(total, "counter", help), total, pairs(labels), number(value.doubleValue()));
+    }
+
+    void histogram(String name, String help, LatencyHistogram durations, String... labels) {
+        StringBuilder family = family(name, "histogram", help);
+        String pairs = pairs(labels);
+        String beforeBound = name + "_bucket{" + pairs + (pairs.isEmpty() ? "le=\"" : ",le=\"");
+        long[] counts = durations.counts();
+        long count = 0;
+        for (int bucket = 0; bucket < counts.length; bucket++) {
+            count += counts[bucket];
+            family.append(beforeBound)
+                    .append(BOUNDS.get(bucket))
+                    .append("\"} ")
+                    .append(count)
+                    .append('\n');
+        }
+        line(family, name + "_count", pairs, Long.toString(count));
+        line(family, name + "_sum", pairs, number(durations.sumSeconds()));
+    }
+
+    private StringBuilder family(String name, String type, String help) {
+        return families.computeIfAbsent(
+                name, key -> new StringBuilder("# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n"));
+    }
+
+    private static void line(StringBuilder family, String name, String pairs, String value) {
+        family.append(name);
+        if (!pairs.isEmpty()) {
+            family.append('{').append(pairs).append('}');
+        }
+        family.append(' ').append(value).append('\n');
+    }
+
+    private static String pairs(String... labels) {
+        StringBuilder pairs = new StringBuilder();
+        for (int i = 0; i < labels.length; i += 2) {
+            String value =
+                    labels[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+            pairs.append(i == 0 ? "" : ",")
+                    .append(labels[i])
+                    .append("=\"")
+                    .append(value)
+                    .append('"');
+        }
+        return pairs.toString();
+    }
+
+    private static String number(double value) {
+        if (value == Double.POSITIVE_INFINITY) {
+            return "+Inf";
+        }
+        long whole = (long) value;
+        return (double) whole == value ? Long.toString(whole) : Double.toString(value);
+    }
+
+    String build() {
+        return String.join("", families.values());
+    }
+}

@@ -1,0 +1,273 @@
+package io.tenure.server.metrics;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.tenure.config.Settings;
+import io.tenure.gateway.FlightRecorder;
+import io.tenure.gateway.GatewayMeter;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.NodeStatus;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import io.tenure.replica.RaftMeter;
+import io.tenure.replica.Replica;
+import io.tenure.stage.Clock;
+import io.tenure.stage.LatencyHistogram;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+
+/**
+ * The names under which Prometheus gets what a node counts: etcd's where it has one, with our prefix, so that its alerts and dashboards
+ * fit. Reads published values and plain fields, and makes no stage wait. Any thread.
+ */
+public final class NodeMetrics {
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final double MILLIS_PER_SECOND = 1e3;
+
+    private final Settings settings;
+    private final Clock clock;
+    private final LatencyHistogram forces;
+    private final String version = TenureVersion.current();
+
+    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram forces) {
+        this.settings = settings;
+        this.clock = clock;
+        this.forces = forces;
+    }
+
+    /** Of a node whose run has this assembly; null while it starts or repairs. Most counters begin anew with each run. */
+    public String read(Replica replica, boolean isRepairing) {
+        MetricText text = new MetricText();
+        NodeStatus status = replica == null ? null : replica.status().get();
+        text.gauge(
+                "tenure_server_id",
+                "Always 1. The labels identify the node.",
+                1,
+                "server_id",
+                Integer.toString(settings.nodeId()),
+                "cluster_id",
+                settings.clusterId());
+        text.gauge(
+                "tenure_server_has_leader",
+                "1 if this node knows a leader, otherwise 0.",
+                one(status != null && status.leader() >= 0));
+        text.gauge(
+                "tenure_server_is_leader",
+                "1 if this node is the leader, otherwise 0.",
+                one(status != null && status.role() == Role.LEADER));
+        text.gauge("tenure_repairing", "1 while this node repairs corrupt files, otherwise 0.", one(isRepairing));
+        text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", forces);
+        text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
+        addProcess(text);
+        if (status != null) {
+            addLog(text, status, replica.store());
+            addData(text, status, replica.store());
+            addLease(text, replica.lease().get(), replica.raftMeter());
+            addPeers(text, replica.raftMeter());
+            addClients(text, replica.gateway().meter());
+            addReads(text, replica.gateway().meter());
+            addWrites(text, replica.gateway().recorder());
+        }
+        return text.build();
+    }
+
+    private static void addProcess(MetricText text) {
+        text.gauge(
+                "process_start_time_seconds",
+                "The start time of the process, as Unix time.",
+                ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND);
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            text.counter(
+                    "process_cpu_seconds",
+                    "The CPU time of the process.",
+                    Math.max(0, system.getProcessCpuTime()) / NANOS_PER_SECOND);
+        }
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            double seconds = Math.max(0, collector.getCollectionTime()) / MILLIS_PER_SECOND;
+            text.counter(
+                    "tenure_gc_seconds",
+                    "The time spent in each garbage collector.",
+                    seconds,
+                    "gc",
+                    collector.getName());
+        }
+    }
+
+    private static void addLog(MetricText text, NodeStatus status, StateMachine store) {
+        text.gauge("tenure_server_term", "The current Raft term.", status.term());
+        text.gauge(
+                "tenure_server_proposals_pending",
+                "The number of log entries above the commit index.",
+                status.lastIndex() - status.commitIndex());
+        text.counter("tenure_server_proposals_committed", "The commit index.", status.commitIndex());
+        text.counter("tenure_server_proposals_applied", "The applied index.", Math.max(0, store.appliedIndex()));
+    }
+
+    private static void addData(MetricText text, NodeStatus status, StateMachine store) {
+        text.gauge("tenure_mvcc_db_total_size_in_bytes", "The memory that keys and values use.", store.dataBytes());
+        text.gauge(
+                "tenure_server_quota_backend_bytes",
+                "The memory limit for keys and values.",
+                Math.min(store.dataBytesMax(), status.memory().dataBytesMax()));
+        text.gauge("tenure_keys", "The number of keys on this node.", store.size());
+        text.gauge(
+                "tenure_expiring_keys",
+                "The number of keys with a TTL.",
+                store.deadlines().size());
+        text.gauge(
+                "tenure_disk_full",
+                "1 if this node accepts no writes, or only deletions, for lack of disk space, otherwise 0.",
+                one(status.disk().isFull() || status.disk().isScarce()));
+    }
+
+    private void addLease(MetricText text, Lease lease, RaftMeter meter) {
+        double leftNanos = lease == null ? 0 : Math.max(0, lease.endNanos() - clock.nanoTime());
+        int limbo = lease == null ? 0 : lease.limbo().size();
+        text.gauge(
+                "tenure_lease_remaining_seconds",
+                "How much longer this node may serve reads under its lease.",
+                leftNanos / NANOS_PER_SECOND);
+        text.gauge(
+                "tenure_limbo_keys",
+                "The number of keys that a new leader's lease does not cover yet.",
+                limbo == Integer.MAX_VALUE ? Double.POSITIVE_INFINITY : limbo);
+        for (RaftMeter.Gap cause : RaftMeter.Gap.values()) {
+            text.counter(
+                    "tenure_lease_gaps",
+                    "How often this node's lease ended, by cause.",
+                    meter.leaseGaps(cause),
+                    "cause",
+                    lower(cause));
+        }
+        text.histogram(
+                "tenure_old_lease_wait_seconds",
+                "The time from winning an election to the first commit, if an earlier leader's lease had to expire.",
+                meter.oldLeaseWaits());
+        text.histogram(
+                "tenure_clock_pause_seconds",
+                "How late this node's timers fired, which shows pauses of the JVM or the machine.",
+                meter.lateness());
+        text.counter(
+                "tenure_server_leader_changes_seen",
+                "The number of terms in which this node has seen a leader.",
+                meter.leaderChanges());
+    }
+
+    private void addPeers(MetricText text, RaftMeter meter) {
+        text.counter(
+                "tenure_server_heartbeat_send_failures",
+                "Heartbeats that were not sent, because the connection was down or its queue was full.",
+                meter.heartbeatFailures());
+        for (int member : settings.memberIds()) {
+            text.counter(
+                    "tenure_commit_closed_by",
+                    "How often each member's fsync completed a majority.",
+                    meter.commitsClosedBy(member),
+                    "node",
+                    Integer.toString(member));
+        }
+        meter.roundTrips().forEach((peer, durations) -> {
+            String to = Integer.toString(peer);
+            text.counter(
+                    "tenure_network_peer_sent_failures",
+                    "Requests to a peer that were not sent, because the connection was down or its queue was full.",
+                    meter.sendFailuresTo(peer),
+                    "To",
+                    to);
+            text.histogram(
+                    "tenure_network_peer_round_trip_time_seconds",
+                    "The round-trip time of a ping that is sent to each peer every 2 seconds.",
+                    durations,
+                    "To",
+                    to);
+        });
+    }
+
+    private static void addClients(MetricText text, GatewayMeter meter) {
+        text.counter(
+                "tenure_server_proposals_failed",
+                "Writes that the leader refused, or whose outcome it could not determine.",
+                meter.failedWrites());
+        text.counter("tenure_mvcc_put", "Values that this node was asked to write as leader.", meter.sets());
+        text.counter("tenure_mvcc_delete", "Keys that this node was asked to delete as leader.", meter.deletes());
+        text.counter(
+                "tenure_mvcc_txn",
+                "Transactions that this node received as leader. Every write other than a plain SET is a transaction.",
+                meter.transactions());
+        text.counter("tenure_watch_resyncs", "Watches whose position was no longer in the log.", meter.watchResyncs());
+        text.counter(
+                "tenure_network_client_grpc_received_bytes",
+                "Bytes received on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
+                meter.traffic().receivedBytes());
+        text.counter(
+                "tenure_network_client_grpc_sent_bytes",
+                "Bytes sent on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
+                meter.traffic().sentBytes());
+        for (Outcome outcome : Outcome.values()) {
+            if (outcome != Outcome.UNRECOGNIZED && outcome != Outcome.OUTCOME_UNSPECIFIED) {
+                text.counter(
+                        "tenure_requests",
+                        "Responses to clients and to forwarding nodes, by outcome.",
+                        meter.replies(outcome),
+                        "outcome",
+                        lower(outcome));
+            }
+        }
+    }
+
+    private static void addReads(MetricText text, GatewayMeter meter) {
+        long all = 0;
+        for (ReadMode mode : ReadMode.values()) {
+            for (GatewayMeter.ReadEnd end : GatewayMeter.ReadEnd.values()) {
+                if (mode != ReadMode.UNRECOGNIZED) {
+                    long reads = meter.reads(mode, end);
+                    text.counter(
+                            "tenure_reads",
+                            "Reads and scan pages, by read mode and outcome.",
+                            reads,
+                            "mode",
+                            lower(mode),
+                            "outcome",
+                            lower(end));
+                    all += reads;
+                }
+            }
+        }
+        text.counter("tenure_mvcc_range", "Reads and scan pages, of any mode and outcome.", all);
+    }
+
+    private void addWrites(MetricText text, FlightRecorder recorder) {
+        text.histogram(
+                "tenure_write_duration_seconds",
+                "The time from reading a successful write request to its response.",
+                recorder.writes());
+        for (int member : settings.memberIds()) {
+            text.counter(
+                    "tenure_slow_writes",
+                    "The slowest 1% of the timed writes, by the member whose fsync completed the majority.",
+                    recorder.closedBy(member),
+                    "closed_by",
+                    Integer.toString(member));
+        }
+        String name = "tenure_slow_write_seconds";
+        String help = "The time that the slowest 1% of the timed writes spent in each stage.";
+        text.counter(name, help, recorder.queueNanos() / NANOS_PER_SECOND, "stage", "queue");
+        text.counter(name, help, recorder.commitNanos() / NANOS_PER_SECOND, "stage", "commit");
+        text.counter(name, help, recorder.applyNanos() / NANOS_PER_SECOND, "stage", "apply");
+        text.counter(
+                "tenure_slow_write_own_force_seconds",
+                "The part of the slow writes' commit time during which this node's own fsync had not finished.",
+                recorder.ownForceNanos() / NANOS_PER_SECOND);
+    }
+
+    private static int one(boolean isSo) {
+        return isSo ? 1 : 0;
+    }
+
+    private static String lower(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

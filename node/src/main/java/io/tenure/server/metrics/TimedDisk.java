@@ -1,0 +1,37 @@
+package io.tenure.server.metrics;
+
+import io.tenure.stage.Clock;
+import io.tenure.stage.LatencyHistogram;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.LogDirectory;
+import java.io.IOException;
+
+/** Times the forces of the log's text, which are what writes wait for. One thread at a time has that file. */
+public final class TimedDisk extends ForwardingDisk {
+    private final Clock clock;
+    private final LatencyHistogram forces;
+
+    public TimedDisk(Disk disk, Clock clock, LatencyHistogram forces) {
+        super(disk);
+        this.clock = clock;
+        this.forces = forces;
+    }
+
+    @Override
+    public DiskFile open(String path) throws IOException {
+        DiskFile file = super.open(path);
+        if (!LogDirectory.isActiveText(path)) {
+            return file;
+        }
+        return new ForwardingFile(file) {
+            @Override
+            public void force() throws IOException {
+                long beginNanos = clock.nanoTime();
+                super.force();
+                forces.add(clock.nanoTime() - beginNanos);
+            }
+        };
+    }
+}

@@ -1,0 +1,68 @@
+package io.tenure.server.warmup;
+
+import io.tenure.raft.Parameters;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Plays {@link ElectionWarmup} and {@link ServingWarmup} beside the start of a process, and again while it is young. The JVM's
+ * compiler leaves out branches that it has not seen taken, and begins to look only some time after the first calls. A follower
+ * that is fast thus becomes slow when it is to lead; clients then waited half as long again for a leader that had rehearsed
+ * only once.
+ */
+public final class JitWarmup {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JitWarmup.class);
+    private static final int TIMES = 4;
+    /** So that what was compiled because of one is there for the next. */
+    private static final long PACE_MILLIS = 2_500;
+
+    private final Parameters parameters;
+    private final ExecutorService stage = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "tenure-rehearsal");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private int played;
+
+    private JitWarmup(Parameters parameters) {
+        this.parameters = parameters;
+    }
+
+    /** Plays the first, on a thread of their own, which ends with the last one. */
+    public static JitWarmup begin(Parameters parameters) {
+        JitWarmup rehearsals = new JitWarmup(parameters);
+        rehearsals.stage.execute(rehearsals::play);
+        return rehearsals;
+    }
+
+    /** The node has read its folder. The others wait for that, or a long start would see them all over before anything is served. */
+    public void onStarted() {
+        started.complete(null);
+    }
+
+    private void play() {
+        try {
+            new ElectionWarmup(parameters).play();
+            new ServingWarmup().play();
+            played++;
+        } catch (RuntimeException | Error e) {
+            LOGGER.warn(
+                    "the JIT warm-up failed, so this node may be slow when it first becomes the leader: {}",
+                    e.toString());
+            played = TIMES;
+        }
+        if (played < TIMES) {
+            started.join();
+            CompletableFuture.delayedExecutor(PACE_MILLIS, TimeUnit.MILLISECONDS, stage)
+                    .execute(this::play);
+        } else {
+            stage.shutdown();
+        }
+    }
+}

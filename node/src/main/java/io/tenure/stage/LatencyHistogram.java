@@ -1,0 +1,38 @@
+package io.tenure.stage;
+
+/**
+ * Counts durations in buckets that double, from 0.125 ms to 8 s. One thread adds, without allocating; any may read, and sees counts
+ * that are a moment old.
+ */
+public final class LatencyHistogram {
+    /** The last one has no bound. */
+    public static final int BUCKETS = 18;
+
+    private static final long FIRST_BOUND_NANOS = 125_000;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final long[] counts = new long[BUCKETS];
+    private long sumNanos;
+
+    /** Counts one. */
+    public void add(long nanos) {
+        long bounds = Math.max(0, nanos - 1) / FIRST_BOUND_NANOS;
+        counts[Math.min(BUCKETS - 1, Long.SIZE - Long.numberOfLeadingZeros(bounds))]++;
+        sumNanos += nanos;
+    }
+
+    /** The longest duration that a bucket counts. */
+    public static double boundSeconds(int bucket) {
+        return bucket == BUCKETS - 1 ? Double.POSITIVE_INFINITY : (FIRST_BOUND_NANOS << bucket) / NANOS_PER_SECOND;
+    }
+
+    /** Of each bucket, without those before it. */
+    public long[] counts() {
+        return counts.clone();
+    }
+
+    /** Of all that were added. */
+    public double sumSeconds() {
+        return sumNanos / NANOS_PER_SECOND;
+    }
+}

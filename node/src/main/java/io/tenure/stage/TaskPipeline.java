@@ -1,0 +1,61 @@
+package io.tenure.stage;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Has steps done one after the other by an executor, while the caller prepares the next ones, but no further ahead than a bound. After a
+ * step has failed no other is done, and what it threw is thrown here. Confined to the caller's thread.
+ */
+public final class TaskPipeline {
+    private record Step(CompletableFuture<Void> done, long bytes) {}
+
+    private final Executor executor;
+    private final long aheadBytesMax;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private long aheadBytes;
+
+    public TaskPipeline(Executor executor, long aheadBytesMax) {
+        this.executor = executor;
+        this.aheadBytesMax = aheadBytesMax;
+    }
+
+    /** Adds a step that holds so much memory until it is done. */
+    public void add(long bytes, Runnable step) {
+        last = last.thenRunAsync(step, executor);
+        steps.add(new Step(last, bytes));
+        aheadBytes += bytes;
+        while (!steps.isEmpty()
+                && (aheadBytes > aheadBytesMax || steps.peek().done.isDone())) {
+            awaitOldest();
+        }
+    }
+
+    /** Waits for all steps; the caller sees what they have done. */
+    public void finish() {
+        while (!steps.isEmpty()) {
+            awaitOldest();
+        }
+    }
+
+    private void awaitOldest() {
+        Step oldest = steps.remove();
+        aheadBytes -= oldest.bytes;
+        await(oldest.done);
+    }
+
+    /** Waits for work of another thread, and throws what that threw. */
+    public static void await(CompletableFuture<?> work) {
+        try {
+            work.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

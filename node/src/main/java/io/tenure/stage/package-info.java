@@ -1,0 +1,2 @@
+/** Single-threaded stages, the bounded queues between them, and how they are woken. */
+package io.tenure.stage;

@@ -1,0 +1,332 @@
+package io.tenure.storage.disk;
+
+import io.tenure.command.FileNames;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The machine's file system. Any thread. */
+public final class FileDisk implements Disk {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FileDisk.class);
+    private static final String LOCK_FILE = "lock";
+    private static final int PID_BYTES_MAX = 32;
+
+    /** With less room than this a write may fail: a file system needs some for its own tables. */
+    private static final long ROOM_BYTES_MIN = 64 << 10;
+
+    /** Tells a full disk from other errors: the system has numbers for them, but Java passes on only their text. */
+    interface Room {
+        /** What an error of the system says when there is no room, in the language of this process. */
+        List<String> fullWords();
+
+        /** Bytes that this process may still write to the disk that the file, which may be missing, is on. */
+        long usableBytes(Path path) throws IOException;
+    }
+
+    private final Room room;
+    private final DeferredDeletion unnamed;
+
+    /** Files in which the disk could not read some place; each is logged once. */
+    private final Set<Path> unreadable = ConcurrentHashMap.newKeySet();
+
+    /** Of this machine. */
+    public FileDisk() {
+        this(Runnable::run);
+    }
+
+    /** Of this machine; {@code releasing} gives back the room of large files that are deleted or replaced. */
+    public FileDisk(Executor releasing) {
+        this(MachineRoom.INSTANCE, releasing);
+    }
+
+    /** For tests: with another idea of how much room is left. */
+    FileDisk(Room room) {
+        this(room, Runnable::run);
+    }
+
+    private FileDisk(Room room, Executor releasing) {
+        this.room = room;
+        this.unnamed = new DeferredDeletion(releasing);
+    }
+
+    @Override
+    public void createFolder(String path) throws IOException {
+        try {
+            Files.createDirectory(FileNames.path(path));
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(FileNames.path(path))) {
+                throw e;
+            }
+        } catch (IOException e) {
+            throw explained(FileNames.path(path), e);
+        }
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        try {
+            Files.readAttributes(FileNames.path(path), BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isLink(String path) {
+        return Files.isSymbolicLink(Path.of(path));
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (var paths = Files.newDirectoryStream(FileNames.path(folder))) {
+            paths.forEach(path -> names.add(String.valueOf(path.getFileName())));
+        }
+        Collections.sort(names);
+        return names;
+    }
+
+    @Override
+    public DiskFile open(String path) throws IOException {
+        Path file = FileNames.path(path);
+        FileChannel channel = channel(file);
+        return opened(file, channel, channel);
+    }
+
+    private FileChannel channel(Path path) throws IOException {
+        try {
+            return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        } catch (IOException e) {
+            throw explained(path, e);
+        }
+    }
+
+    @Override
+    public DiskFile openForReading(String path) throws IOException {
+        Path file = FileNames.path(path);
+        if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+            // Opening a pipe would wait for a writer, and a device may have no end.
+            if (unreadable.add(file)) {
+                LOGGER.warn(
+                        "{} is a pipe, a socket or a device, not a regular file: it is read as an empty file", file);
+            }
+            return new MissingFile();
+        }
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        return opened(file, channel, () -> unnamed.closeRead(file, channel));
+    }
+
+    private DiskFile opened(Path path, FileChannel channel, Closeable closing) {
+        DiskFile file = new OpenFile(path, channel, closing);
+        return new FileWithBadBlocks(file, SystemErrors.OF_MACHINE::tellUnreadable, position -> {
+            if (unreadable.add(path)) {
+                LOGGER.warn(
+                        "the disk can't read {} at byte {}; the data at that offset is treated as corrupt",
+                        path,
+                        position);
+            }
+        });
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Path target = FileNames.path(to);
+        unnamed.take(
+                target,
+                () -> Files.move(
+                        FileNames.path(from),
+                        target,
+                        StandardCopyOption.ATOMIC_MOVE,
+                        StandardCopyOption.REPLACE_EXISTING));
+    }
+
+    @Override
+    public void delete(String path) throws IOException {
+        Path file = FileNames.path(path);
+        unnamed.take(file, () -> Files.delete(file));
+    }
+
+    @Override
+    public void forceFolder(String path) throws IOException {
+        try (FileChannel folder = FileChannel.open(FileNames.path(path), StandardOpenOption.READ)) {
+            folder.force(true);
+        }
+    }
+
+    @Override
+    public long usableBytes(String folder) throws IOException {
+        // This asks the system at once; the way by FileStore reads the table of mounts first, but it can tell of
+        // errors.
+        long usable = new File(folder).getUsableSpace();
+        return usable > 0 ? usable : Files.getFileStore(FileNames.path(folder)).getUsableSpace();
+    }
+
+    /** A full disk is told by the words that the system has for it. */
+    private boolean tellsFull(IOException error) {
+        String message = String.valueOf(error.getMessage());
+        return room.fullWords().stream().anyMatch(message::contains);
+    }
+
+    private IOException explained(Path path, IOException error) {
+        return tellsFull(error) ? full(path, error) : error;
+    }
+
+    private static DiskFullException full(Path path, IOException error) {
+        return new DiskFullException(path + ": " + error.getMessage(), error);
+    }
+
+    /**
+     * Where the words are not known, a write that fails is told by what is left: less than was to be written. Should another error
+     * be taken for a full disk, nothing is lost: the write is tried again, and counts only once it was forced.
+     */
+    private boolean isShort(Path path, long lackingBytes, IOException error) {
+        if (error instanceof FileSystemException named && named.getReason() == null) {
+            return false; // It has a kind of its own: missing, denied.
+        }
+        try {
+            return room.usableBytes(path) < lackingBytes + ROOM_BYTES_MIN;
+        } catch (IOException e) {
+            error.addSuppressed(e);
+            return false;
+        }
+    }
+
+    /** What the system says. */
+    private static final class MachineRoom implements Room {
+        private static final MachineRoom INSTANCE = new MachineRoom();
+
+        @Override
+        public List<String> fullWords() {
+            return SystemErrors.OF_MACHINE.full();
+        }
+
+        @Override
+        public long usableBytes(Path path) throws IOException {
+            Path there = Files.exists(path) ? path : path.toAbsolutePath().getParent();
+            return Files.getFileStore(there).getUsableSpace();
+        }
+    }
+
+    @Override
+    public Closeable lock(String folder) throws IOException {
+        Path file = FileNames.path(folder + "/" + LOCK_FILE);
+        FileChannel channel = channel(file);
+        boolean held = false;
+        try {
+            FileLock lock = tryLock(channel);
+            if (lock == null) {
+                throw new IOException(folder + " is in use by " + holder(channel)
+                        + ": only one node can use a data directory. Stop that process, or set another dataDir");
+            }
+            channel.truncate(0);
+            write(
+                    file,
+                    channel,
+                    0,
+                    StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+            held = true;
+            return channel;
+        } finally {
+            if (!held) {
+                channel.close();
+            }
+        }
+    }
+
+    /** Null if another process, or another node in this one, holds it. */
+    private static FileLock tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            return null;
+        }
+    }
+
+    private static String holder(FileChannel channel) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES_MAX);
+        channel.read(bytes, 0);
+        String pid = StandardCharsets.US_ASCII.decode(bytes.flip()).toString().strip();
+        return pid.isEmpty() ? "another process" : "process " + pid;
+    }
+
+    private void write(Path path, FileChannel channel, long position, ByteBuffer source) throws IOException {
+        long at = position;
+        try {
+            while (source.hasRemaining()) {
+                at += channel.write(source, at);
+            }
+        } catch (IOException e) {
+            throw tellsFull(e) || isShort(path, source.remaining(), e) ? full(path, e) : e;
+        }
+    }
+
+    private final class OpenFile implements DiskFile {
+        private final Path path;
+        private final FileChannel channel;
+        private final Closeable closing;
+        private boolean isClosed;
+
+        private OpenFile(Path path, FileChannel channel, Closeable closing) {
+            this.path = path;
+            this.channel = channel;
+            this.closing = closing;
+        }
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public int read(long position, ByteBuffer target) throws IOException {
+            return channel.read(target, position);
+        }
+
+        @Override
+        public void write(long position, ByteBuffer source) throws IOException {
+            FileDisk.this.write(path, channel, position, source);
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            channel.truncate(size);
+        }
+
+        @Override
+        public void force() throws IOException {
+            // Bytes and size; the time of the last change may be lost.
+            channel.force(false);
+        }
+
+        @Override
+        public void close() throws IOException {
+            // Once only: the channel may belong to another thread from then on.
+            if (!isClosed) {
+                isClosed = true;
+                closing.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.tenure.storage.disk;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Has another disk do everything; for disks that differ from it in a thing or two. */
+public class ForwardingDisk implements Disk {
+    private final Disk disk;
+
+    /** Forwards to {@code disk}. */
+    public ForwardingDisk(Disk disk) {
+        this.disk = disk;
+    }
+
+    @Override
+    public void createFolder(String path) throws IOException {
+        disk.createFolder(path);
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        return disk.exists(path);
+    }
+
+    @Override
+    public boolean isLink(String path) throws IOException {
+        return disk.isLink(path);
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        return disk.list(folder);
+    }
+
+    @Override
+    public DiskFile open(String path) throws IOException {
+        return disk.open(path);
+    }
+
+    @Override
+    public DiskFile openForReading(String path) throws IOException {
+        return disk.openForReading(path);
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        disk.rename(from, to);
+    }
+
+    @Override
+    public void delete(String path) throws IOException {
+        disk.delete(path);
+    }
+
+    @Override
+    public void forceFolder(String path) throws IOException {
+        disk.forceFolder(path);
+    }
+
+    @Override
+    public long usableBytes(String folder) throws IOException {
+        return disk.usableBytes(folder);
+    }
+
+    @Override
+    public Closeable lock(String folder) throws IOException {
+        return disk.lock(folder);
+    }
+
+    /** The same for one of its files. */
+    public static class ForwardingFile implements DiskFile {
+        private final DiskFile file;
+
+        /** Forwards to {@code file}. */
+        public ForwardingFile(DiskFile file) {
+            this.file = file;
+        }
+
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public int read(long position, ByteBuffer target) throws IOException {
+            return file.read(position, target);
+        }
+
+        @Override
+        public boolean isUnreadable(long from, long end) {
+            return file.isUnreadable(from, end);
+        }
+
+        @Override
+        public void write(long position, ByteBuffer source) throws IOException {
+            file.write(position, source);
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            file.truncate(size);
+        }
+
+        @Override
+        public void force() throws IOException {
+            file.force();
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+}

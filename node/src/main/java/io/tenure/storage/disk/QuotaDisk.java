@@ -1,0 +1,68 @@
+package io.tenure.storage.disk;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * A disk on which one folder may hold so many bytes: beyond them it is full, as any disk is that has no more. What is in the
+ * folder is counted anew each time, so whatever others put there or take away counts as well. Two threads that write at once
+ * may go over by what they write. Any thread.
+ */
+public final class QuotaDisk extends ForwardingDisk {
+    private final File folder;
+    private final long bytesMax;
+
+    /** Limits a folder, which may not be there yet; not what lies in folders below it. */
+    public QuotaDisk(Disk disk, String folder, long bytesMax) {
+        super(disk);
+        this.folder = new File(folder);
+        this.bytesMax = bytesMax;
+    }
+
+    private long leftBytes() {
+        File[] files = folder.listFiles(File::isFile);
+        long left = bytesMax;
+        for (File file : files == null ? new File[0] : files) {
+            left -= file.length();
+        }
+        return Math.max(0, left);
+    }
+
+    @Override
+    public long usableBytes(String path) throws IOException {
+        return Math.min(leftBytes(), super.usableBytes(path));
+    }
+
+    @Override
+    public DiskFile open(String path) throws IOException {
+        DiskFile file = super.open(path);
+        return folder.equals(new File(path).getParentFile()) ? new LimitedFile(path, file) : file;
+    }
+
+    private final class LimitedFile extends ForwardingFile {
+        private final String path;
+
+        private LimitedFile(String path, DiskFile file) {
+            super(file);
+            this.path = path;
+        }
+
+        /** Writes what there is room for, as a disk does that fills up in the midst of a write. */
+        @Override
+        public void write(long position, ByteBuffer source) throws IOException {
+            long growth = position + source.remaining() - size();
+            long lacking = growth <= 0 ? 0 : Math.min(source.remaining(), growth - leftBytes());
+            if (lacking <= 0) {
+                super.write(position, source);
+                return;
+            }
+            int end = source.limit();
+            source.limit(end - (int) lacking);
+            super.write(position, source);
+            source.limit(end);
+            throw new DiskFullException(path + ": the data directory has reached its quota of " + bytesMax
+                    + " bytes (limits.dataBytesMax)");
+        }
+    }
+}

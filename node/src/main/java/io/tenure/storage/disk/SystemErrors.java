@@ -1,0 +1,58 @@
+package io.tenure.storage.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the system says of an error. It has numbers for them, but Java passes on only the words, in the language of this process:
+ * they are learned from files of Linux that are always in the state in question.
+ *
+ * @param full of a disk that has no room
+ * @param unreadable of a place that the disk can't give back
+ */
+record SystemErrors(List<String> full, List<String> unreadable) {
+    /** ENOSPC and EDQUOT on Linux and macOS, ERROR_DISK_FULL on Windows, where the system speaks English. */
+    private static final List<String> FULL =
+            List.of("No space left on device", "uota exceeded", "not enough space on the disk");
+
+    /** EIO on Linux and macOS, ERROR_CRC on Windows, likewise. */
+    private static final List<String> UNREADABLE = List.of("Input/output error", "cyclic redundancy check");
+
+    private static final Path ALWAYS_FULL = Path.of("/dev/full");
+
+    /** The memory of this process: nothing is ever at address 0. */
+    private static final Path NEVER_READABLE = Path.of("/proc/self/mem");
+
+    /** What this process is told. */
+    static final SystemErrors OF_MACHINE = new SystemErrors(
+            learn(FULL, ALWAYS_FULL, StandardOpenOption.WRITE, FileChannel::write),
+            learn(UNREADABLE, NEVER_READABLE, StandardOpenOption.READ, FileChannel::read));
+
+    /** Whether that is what the system says of a place that can't be read. An interrupt or a closed file has no words. */
+    boolean tellUnreadable(IOException error) {
+        String message = error.getMessage();
+        return message != null && unreadable.stream().anyMatch(message::contains);
+    }
+
+    private interface Attempt {
+        int on(FileChannel file, ByteBuffer oneByte) throws IOException;
+    }
+
+    private static List<String> learn(List<String> known, Path file, StandardOpenOption option, Attempt attempt) {
+        List<String> all = new ArrayList<>(known);
+        try (FileChannel channel = FileChannel.open(file, option)) {
+            attempt.on(channel, ByteBuffer.allocate(1));
+        } catch (FileSystemException e) {
+            return known; // Another system, or one that hides the file.
+        } catch (IOException e) {
+            all.add(String.valueOf(e.getMessage()));
+        }
+        return List.copyOf(all);
+    }
+}

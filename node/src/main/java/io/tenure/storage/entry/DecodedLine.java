@@ -1,0 +1,81 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.Entry;
+import java.util.Arrays;
+
+/**
+ * All fields of one long log line, unescaped in short steps so that the thread can do other work in between. The fields lie one after
+ * the other in the decoder's buffer. It knows nothing of the grammar: words and numbers are fields too. Confined to one thread.
+ */
+final class DecodedLine {
+    private final Entry entry;
+    private final FieldDecoder decoder;
+    private final int end;
+
+    /** For each field: where it starts in the line, and in the buffer. */
+    private int[] lineStarts = new int[8];
+
+    private int[] decodedStarts = new int[8];
+    private int fields;
+    private int at;
+    private boolean isMalformed;
+
+    /** Begins to decode the entry. Nothing else may use the decoder for as long as this is in use. */
+    DecodedLine(Entry entry, FieldDecoder decoder) {
+        this.entry = entry;
+        this.decoder = decoder;
+        at = entry.offset();
+        end = entry.offset() + entry.length() - 1;
+        decoder.clear();
+        beginField();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Entries have no other identity.
+    boolean isOf(Entry other) {
+        return entry == other;
+    }
+
+    /** Whether it has decoded the whole line, and found every field well-formed. */
+    boolean isComplete() {
+        return at == end && !isMalformed;
+    }
+
+    /** Decodes about so many bytes of the line, and returns whether nothing is left to do. */
+    boolean decodeSome(int bytes) {
+        int pauseAt = at + Math.min(end - at, bytes);
+        while (at < pauseAt && !isMalformed) {
+            at = decoder.decode(entry.bytes(), at, pauseAt, end);
+            if (at < pauseAt) {
+                isMalformed = entry.bytes()[at] != ' ' || at == lineStarts[fields - 1];
+                at++;
+                beginField();
+            }
+        }
+        return at >= end || isMalformed;
+    }
+
+    private void beginField() {
+        if (fields == lineStarts.length) {
+            lineStarts = Arrays.copyOf(lineStarts, 2 * fields);
+            decodedStarts = Arrays.copyOf(decodedStarts, 2 * fields);
+        }
+        lineStarts[fields] = at;
+        decodedStarts[fields++] = decoder.size();
+        at += FieldDecoder.isEmptyField(entry.bytes(), at, end) ? 2 : 0;
+    }
+
+    /** The number of the field that starts at this position of the line; negative unless there is one, and another after it. */
+    int fieldAt(int position) {
+        return Arrays.binarySearch(lineStarts, 0, fields - 1, position);
+    }
+
+    /** The position of the space after a field. */
+    int lineEnd(int field) {
+        return lineStarts[field + 1] - 1;
+    }
+
+    /** Where a field starts in the decoder's buffer, which is where the one before it ends. */
+    int decodedStart(int field) {
+        return decodedStarts[field];
+    }
+}

@@ -1,0 +1,88 @@
+package io.tenure.storage.entry;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/** Escapes keys and values as {@link LineFormat} describes. Confined to one thread. */
+final class FieldEncoder {
+    /** Many short calls are compiled sooner than one long loop. */
+    private static final int CHUNK_BYTES = 512;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final GrowingBytes target;
+    private final byte[] chunk = new byte[CHUNK_BYTES * Escapes.TEXT_BYTES_MAX + Long.BYTES];
+    private int escapedFlags;
+
+    FieldEncoder(GrowingBytes target) {
+        this.target = target;
+    }
+
+    /** Appends the escaped form of these bytes to the target, and returns whether they were well-formed UTF-8. */
+    boolean append(byte[] source, int start, int end) {
+        if (start == end) {
+            target.write((byte) '\\').write((byte) 'e');
+            return true;
+        }
+        escapedFlags = 0;
+        appendPart(source, start, end, end);
+        return (escapedFlags & Escapes.NOT_ASCII) == 0;
+    }
+
+    /** Appends the next part of a field that is not empty, up to the first character from {@code pauseAt} on. Returns where it stopped. */
+    int appendPart(byte[] source, int from, int pauseAt, int end) {
+        int at = LineFormat.endOfPlain(source, from, pauseAt);
+        target.write(source, from, at - from);
+        while (at < pauseAt) {
+            at = appendChunk(source, at, at + Math.min(pauseAt - at, CHUNK_BYTES), end);
+        }
+        return at;
+    }
+
+    /** Returns the position after the last byte that it has written. */
+    private int appendChunk(byte[] source, int from, int chunkEnd, int end) {
+        int size = 0;
+        int flags = 0;
+        int at = from;
+        while (at < chunkEnd) {
+            long form = Escapes.form(source[at]);
+            int nextFlags = at + 1 < end ? Escapes.flags(Escapes.form(source[at + 1])) : 0;
+            int codePoint = Escapes.mayBeginCharacter(Escapes.flags(form), nextFlags)
+                    ? LineFormat.codePointAt(source, at, end)
+                    : LineFormat.INVALID;
+            if (codePoint == LineFormat.INVALID) {
+                // Writes eight bytes; the next write overwrites those beyond the text.
+                LONGS.set(chunk, size, form);
+                size += Escapes.length(form);
+                flags |= Escapes.flags(form);
+                at++;
+            } else {
+                size = putCharacter(codePoint, source, at, size);
+                at += LineFormat.utf8Length(codePoint);
+            }
+        }
+        escapedFlags |= flags;
+        target.write(chunk, 0, size);
+        return at;
+    }
+
+    /** Puts a multi-byte character into the chunk, and returns the new size of the chunk. */
+    private int putCharacter(int codePoint, byte[] source, int at, int sizeBefore) {
+        int size = sizeBefore;
+        if (LineFormat.needsHex(codePoint)) {
+            chunk[size++] = '\\';
+            chunk[size++] = 'u';
+            for (int shift = 12; shift >= 0; shift -= 4) {
+                chunk[size++] = LineFormat.HEX[codePoint >> shift & 0xf];
+            }
+            return size;
+        }
+        int length = LineFormat.utf8Length(codePoint);
+        chunk[size] = source[at];
+        chunk[size + 1] = source[at + 1];
+        chunk[size + length - 2] = source[at + length - 2];
+        chunk[size + length - 1] = source[at + length - 1];
+        return size + length;
+    }
+}

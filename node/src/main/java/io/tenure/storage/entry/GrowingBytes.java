@@ -1,0 +1,50 @@
+package io.tenure.storage.entry;
+
+/**
+ * Bytes on the heap that grow as they are written to. Confined to one thread at a time.
+ *
+ * <p>Chronicle Bytes wherever the JVM lets it work; it needs {@code sun.misc.Unsafe}, whose access to memory JVMs after 25 refuse by
+ * default. There plain arrays take its place. A process only ever loads one of the two, so calls cost as much as without a choice.
+ */
+abstract class GrowingBytes {
+    /** Makes empty ones with room for so many. */
+    static GrowingBytes allocate(int bytes) {
+        return Choice.CHRONICLE_WORKS ? new ChronicleBytes(bytes) : new PlainBytes(bytes);
+    }
+
+    /** Bytes written. */
+    abstract int size();
+
+    /** Forgets what was written after the first {@code size} bytes. */
+    abstract void cutTo(int size);
+
+    abstract void write(byte[] source, int start, int length);
+
+    abstract GrowingBytes write(byte value);
+
+    /** Writes a number, at least 0, as text. */
+    abstract GrowingBytes writeDecimal(long number);
+
+    /** Copies all that was written. */
+    abstract void copyTo(byte[] target, int start);
+
+    final byte[] toByteArray() {
+        byte[] copy = new byte[size()];
+        copyTo(copy, 0);
+        return copy;
+    }
+
+    private static final class Choice {
+        static final boolean CHRONICLE_WORKS = chronicleWorks();
+
+        /** Tries, as no question to the JVM would tell; its classes fail as they are initialized. */
+        private static boolean chronicleWorks() {
+            try {
+                new ChronicleBytes(1).write((byte) 0);
+                return true;
+            } catch (LinkageError | UnsupportedOperationException e) {
+                return false;
+            }
+        }
+    }
+}

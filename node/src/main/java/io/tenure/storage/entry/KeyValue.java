@@ -1,0 +1,129 @@
+package io.tenure.storage.entry;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.OptionalLong;
+
+/**
+ * A key and its value in one array, which is never changed once it is handed on: the key's length in four bytes, revision and deadline in
+ * eight each, the key, the value, both unescaped. A class of its own would be one more object and one more place in memory to go to.
+ */
+public final class KeyValue {
+    /** A longer value is never a {@link #number}. */
+    public static final int NUMBER_BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
+
+    private static final int REVISION = Integer.BYTES;
+    private static final int DEADLINE = REVISION + Long.BYTES;
+    private static final int KEY_START = DEADLINE + Long.BYTES;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private KeyValue() {}
+
+    /** Makes one of strings. */
+    public static byte[] of(String key, String value) {
+        byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        byte[] valueBytes = value.getBytes(StandardCharsets.UTF_8);
+        byte[] made = withRoom(keyBytes.length, valueBytes.length);
+        System.arraycopy(keyBytes, 0, made, KEY_START, keyBytes.length);
+        System.arraycopy(valueBytes, 0, made, KEY_START + keyBytes.length, valueBytes.length);
+        return made;
+    }
+
+    /** Makes one of a key and the value right behind it, which lie somewhere else. */
+    public static byte[] copyOf(byte[] bytes, int from, int keyLength, int valueLength) {
+        byte[] made = withRoom(keyLength, valueLength);
+        System.arraycopy(bytes, from, made, KEY_START, keyLength + valueLength);
+        return made;
+    }
+
+    /** One with the length of the key, but neither key nor value yet. */
+    public static byte[] withRoom(int keyLength, int valueLength) {
+        byte[] made = new byte[KEY_START + keyLength + valueLength];
+        INTS.set(made, 0, keyLength);
+        return made;
+    }
+
+    /** Where the key starts. */
+    public static int keyStart() {
+        return KEY_START;
+    }
+
+    /** Where the key ends and the value starts, which reaches to the end of the array. */
+    public static int valueStart(byte[] keyValue) {
+        return KEY_START + (int) INTS.get(keyValue, 0);
+    }
+
+    /** The key. */
+    public static String key(byte[] keyValue) {
+        return new String(keyValue, KEY_START, valueStart(keyValue) - KEY_START, StandardCharsets.UTF_8);
+    }
+
+    /** The value. */
+    public static String value(byte[] keyValue) {
+        int start = valueStart(keyValue);
+        return new String(keyValue, start, keyValue.length - start, StandardCharsets.UTF_8);
+    }
+
+    /** {@link KeyHash} of the key. */
+    public static long keyHash(byte[] keyValue) {
+        return KeyHash.of(keyValue, KEY_START, valueStart(keyValue) - KEY_START);
+    }
+
+    /** Whether these bytes are the key. */
+    public static boolean hasKey(byte[] keyValue, byte[] key, int from, int to) {
+        return Arrays.equals(keyValue, KEY_START, valueStart(keyValue), key, from, to);
+    }
+
+    /** Sets revision and deadline of one that was just made; returns it. */
+    public static byte[] stamp(byte[] made, long revision, long deadlineMillis) {
+        LONGS.set(made, REVISION, revision);
+        LONGS.set(made, DEADLINE, deadlineMillis);
+        return made;
+    }
+
+    /** Index of the key's last change; 0 before the switch of formats. */
+    public static long revision(byte[] keyValue) {
+        return (long) LONGS.get(keyValue, REVISION);
+    }
+
+    /** In cluster time; 0 if there is none. */
+    public static long deadlineMillis(byte[] keyValue) {
+        return (long) LONGS.get(keyValue, DEADLINE);
+    }
+
+    /** A copy of the key. */
+    public static byte[] keyBytes(byte[] keyValue) {
+        return Arrays.copyOfRange(keyValue, KEY_START, valueStart(keyValue));
+    }
+
+    /** In bytes. */
+    public static int keyLength(byte[] keyValue) {
+        return valueStart(keyValue) - KEY_START;
+    }
+
+    /** In bytes. */
+    public static int valueLength(byte[] keyValue) {
+        return keyValue.length - valueStart(keyValue);
+    }
+
+    /** The value as a number, if it is spelt as {@link Long#toString} does. */
+    public static OptionalLong number(byte[] keyValue) {
+        int start = valueStart(keyValue);
+        if (start == keyValue.length || valueLength(keyValue) > NUMBER_BYTES_MAX) {
+            return OptionalLong.empty();
+        }
+        boolean isNegative = keyValue[start] == '-';
+        long number = 0;
+        for (int at = isNegative ? start + 1 : start; at < keyValue.length; at++) {
+            number = number * 10 + (keyValue[at] - '0');
+        }
+        number = isNegative ? -number : number;
+        // What is no digit, or too large, has made another number of it.
+        return Long.toString(number).equals(value(keyValue)) ? OptionalLong.of(number) : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,11 @@
+package io.tenure.storage.entry;
+
+/** Takes keys and values where they lie. */
+public interface KeyValueSink {
+    /**
+     * A key and its value, both unescaped, in {@code bytes}, which is the caller's again afterwards.
+     *
+     * @param keyHash {@link KeyHash} of the key
+     */
+    void set(long keyHash, byte[] bytes, int keyStart, int keyEnd, int valueStart, int valueEnd, long deadlineMillis);
+}

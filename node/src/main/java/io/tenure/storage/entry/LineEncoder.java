@@ -1,0 +1,265 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.Entry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/**
+ * Turns a batch of writes into log lines, once, on the leader: {@link #begin}, {@link #append} as often as needed, {@link #finish}.
+ * The entries of a batch share their arrays, as {@link TaggedLines}. Confined to one thread.
+ */
+public final class LineEncoder {
+    private static final int BYTES_INITIAL = 16 << 10;
+    private static final int COUNT_INITIAL = 256;
+
+    private final GrowingBytes text;
+    private final FieldEncoder fields;
+    private byte[] scratch = new byte[BYTES_INITIAL];
+    private long[] terms = new long[COUNT_INITIAL];
+    private byte[] tags = new byte[COUNT_INITIAL * TaggedLines.TAG_BYTES];
+    private int count;
+
+    /** Makes an encoder with an empty batch. */
+    public LineEncoder() {
+        text = GrowingBytes.allocate(BYTES_INITIAL);
+        fields = new FieldEncoder(text);
+    }
+
+    /** A NO-OP that opens {@code term}. */
+    public static Entry noOp(long term) {
+        requireTerm(term);
+        byte[] line = (Operation.NO_OP.word() + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
+        return TaggedLines.one(term, KeyHash.NONE, Entry.NO_SESSION, 0, line, 0, line.length);
+    }
+
+    /** One write on its own, for callers that have no batch. */
+    public static Entry set(String key, String value, long session, long number, long term) {
+        requireTerm(term);
+        byte[] line = (Operation.SET.word()
+                        + ' '
+                        + LineFormat.escape(key)
+                        + ' '
+                        + LineFormat.escape(value)
+                        + ' '
+                        + term
+                        + '\n')
+                .getBytes(StandardCharsets.UTF_8);
+        return TaggedLines.one(term, KeyHash.of(key), session, number, line, 0, line.length);
+    }
+
+    /** The switch to the latest {@link Format}. */
+    public static Entry formatSwitch(long term) {
+        byte[] line =
+                (Operation.FORMAT.start() + Format.LATEST + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
+        return TaggedLines.one(term, Entry.MANY_KEYS, SessionTag.LEADER, 1, line, 0, line.length);
+    }
+
+    /** Starts a new batch; forgets one that was not finished. */
+    public void begin() {
+        text.cutTo(0);
+        count = 0;
+    }
+
+    /** Entries in the batch so far. */
+    public int count() {
+        return count;
+    }
+
+    /** Bytes of lines in the batch so far. */
+    public int bytes() {
+        return text.size();
+    }
+
+    /**
+     * Adds a write. On an error the batch is as before.
+     *
+     * @param key in UTF-8
+     * @param value of no meaning if the operation has none
+     * @throws IllegalArgumentException if key or value is not well-formed UTF-8
+     */
+    public void append(
+            Operation operation, DirectBuffer key, DirectBuffer value, long session, long number, long term) {
+        requireTerm(term);
+        int start = text.size();
+        appendWord(operation.start());
+        long keyHash;
+        try {
+            keyHash = appendText(key, true);
+            if (operation.hasValue()) {
+                appendText(value, false);
+            }
+        } catch (IllegalArgumentException e) {
+            text.cutTo(start);
+            throw e;
+        }
+        endLine(keyHash, session, number, term);
+    }
+
+    /** Adds the line that makes these changes: a NO-OP for none, a TXN for several. Only after the switch of formats. */
+    public void append(List<Change> changes, long sessionTag, long number, long term) {
+        beginLine(changes, sessionTag, number, term).appendSome(Integer.MAX_VALUE);
+    }
+
+    /** Begins the same line, to be appended in steps. Nothing else may be done with the encoder until it is finished, but {@link #begin}. */
+    public OpenLine beginLine(List<Change> changes, long sessionTag, long number, long term) {
+        requireTerm(term);
+        if (changes.size() != 1) {
+            appendWord((changes.isEmpty() ? Operation.NO_OP : Operation.TXN).start());
+        }
+        return new OpenLine(changes, sessionTag, number, term);
+    }
+
+    /** A line of which a part has been appended. */
+    public final class OpenLine {
+        private final List<Change> changes;
+        private final long sessionTag;
+        private final long number;
+        private final long term;
+        private int changesDone;
+
+        /** The position in the next change's {@link KeyValue}; 0 before its key is written. */
+        private int at;
+
+        private OpenLine(List<Change> changes, long sessionTag, long number, long term) {
+            this.changes = changes;
+            this.sessionTag = sessionTag;
+            this.number = number;
+            this.term = term;
+        }
+
+        /** Appends about so many bytes of keys and values. Returns true when that has finished the line, which ends its use. */
+        public boolean appendSome(int bytes) {
+            for (int left = bytes; changesDone < changes.size(); ) {
+                if (left <= 0) {
+                    return false;
+                }
+                left -= appendNext(changes.get(changesDone), left);
+            }
+            long keyHash = changes.size() == 1
+                    ? KeyValue.keyHash(changes.get(0).keyValue())
+                    : changes.isEmpty() ? KeyHash.NONE : Entry.MANY_KEYS;
+            endLine(keyHash, sessionTag, number, term);
+            return true;
+        }
+
+        /** Returns how many bytes of the change it has consumed. */
+        private int appendNext(Change change, int valueBytesMax) {
+            byte[] keyValue = change.keyValue();
+            int from = at;
+            if (at == 0) {
+                at = KeyValue.valueStart(keyValue);
+                appendWord(change.operation().start());
+                appendField(keyValue, KeyValue.keyStart(), at);
+            }
+            int end = change.operation().hasValue() ? keyValue.length : at;
+            if (at < end) {
+                at = fields.appendPart(keyValue, at, at + Math.min(end - at, valueBytesMax), end);
+            } else if (change.operation().hasValue()) {
+                fields.append(keyValue, end, end);
+            }
+            int consumed = at - from;
+            if (at == end) {
+                endChange(change.operation(), KeyValue.deadlineMillis(keyValue));
+                changesDone++;
+                at = 0;
+            }
+            return consumed;
+        }
+
+        private void endChange(Operation operation, long deadlineMillis) {
+            if (operation == Operation.SET) {
+                text.write((byte) ' ');
+                if (deadlineMillis > 0) {
+                    appendWord(Operation.UNTIL);
+                    text.writeDecimal(deadlineMillis).write((byte) ' ');
+                }
+            } else if (operation == Operation.EXPIRE) {
+                text.writeDecimal(deadlineMillis).write((byte) ' ');
+            }
+        }
+    }
+
+    /** Any bytes as they stand in a line; forgets a batch that was not finished. */
+    public byte[] escape(byte[] bytes, int from, int to) {
+        begin();
+        fields.append(bytes, from, to);
+        byte[] escaped = text.toByteArray();
+        begin();
+        return escaped;
+    }
+
+    private void appendWord(String word) {
+        for (int i = 0; i < word.length(); i++) {
+            text.write((byte) word.charAt(i));
+        }
+    }
+
+    private void appendField(byte[] bytes, int from, int to) {
+        fields.append(bytes, from, to);
+        text.write((byte) ' ');
+    }
+
+    /** The entries of the batch in order, over arrays of their own. The encoder can begin anew. */
+    public List<Entry> finish() {
+        byte[] lines = text.toByteArray();
+        byte[] ownTags = Arrays.copyOf(tags, count * TaggedLines.TAG_BYTES);
+        List<Entry> entries = new ArrayList<>(count);
+        TaggedLines ofTerm = null;
+        for (int i = 0; i < count; i++) {
+            if (i == 0 || terms[i] != terms[i - 1]) {
+                ofTerm = new TaggedLines(terms[i], lines, 0, ownTags, 0);
+            }
+            entries.add(new Entry(ofTerm, i));
+        }
+        begin();
+        return entries;
+    }
+
+    private static void requireTerm(long term) {
+        if (term < 0) {
+            throw new IllegalArgumentException("term " + term + " is below 0");
+        }
+    }
+
+    private void endLine(long keyHash, long session, long number, long term) {
+        text.writeDecimal(term).write((byte) '\n');
+        if (count == terms.length) {
+            terms = Arrays.copyOf(terms, terms.length * 2);
+            tags = Arrays.copyOf(tags, tags.length * 2);
+        }
+        terms[count] = term;
+        TaggedLines.putTag(tags, count, text.size(), keyHash, session, number);
+        count++;
+    }
+
+    private long appendText(DirectBuffer source, boolean isKey) {
+        int length = source.capacity();
+        byte[] array = source.byteArray();
+        int at = source.wrapAdjustment();
+        if (array == null) {
+            if (scratch.length < length) {
+                scratch = new byte[Math.max(length, scratch.length * 2)];
+            }
+            source.getBytes(0, scratch, 0, length);
+            array = scratch;
+            at = 0;
+        }
+        if (!fields.append(array, at, at + length)) {
+            throw new IllegalArgumentException(
+                    "byte " + (firstMalformed(array, at, at + length) - at) + " starts no well-formed UTF-8");
+        }
+        text.write((byte) ' ');
+        return isKey ? KeyHash.of(array, at, length) : KeyHash.NONE;
+    }
+
+    private static int firstMalformed(byte[] source, int start, int end) {
+        int at = start;
+        while (LineFormat.codePointAt(source, at, end) != LineFormat.INVALID) {
+            at += LineFormat.utf8Length(LineFormat.codePointAt(source, at, end));
+        }
+        return at;
+    }
+}

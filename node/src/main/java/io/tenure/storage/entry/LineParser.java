@@ -1,0 +1,452 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.Entry;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Parses log lines in place. Accepts exactly what {@link LineEncoder} writes: a needless or differently spelt escape, a
+ * leading zero, a second space are errors, so that one entry has one text. Reusable, no garbage but the strings asked
+ * for; confined to one thread. Answers are about the line parsed last, whose array must not have changed since.
+ */
+public final class LineParser {
+    private static final Operation[] OPERATIONS = Operation.values();
+
+    /** {@link #decodeSome} does so many bytes of a line at a time. A shorter line is not worth preparing. */
+    public static final int STEP_BYTES = 32 << 10;
+
+    private final FieldDecoder decoder = new FieldDecoder();
+
+    /** What {@link #decodeSome} is working on or has finished; null once another line is parsed. */
+    private DecodedLine prepared;
+
+    private byte[] line;
+    private int start;
+    private int operationEnd;
+    private int keyStart;
+    private int keyEnd;
+    private int keyLength;
+    private int valueStart;
+    private int valueEnd;
+    private int valueLength;
+
+    /** Whether key and value are in the decoder's buffer, one after the other, rather than in the line. */
+    private boolean isDecoded;
+
+    private int decodedStart;
+    private int lineFeedAt;
+    private int termStart;
+    private int format;
+    private Operation operation;
+
+    /** The change that key, value and deadline are of; null if the line has none. */
+    private Operation change;
+
+    private long deadlineMillis;
+    private long term;
+
+    /** Makes a parser that has parsed nothing yet. */
+    public LineParser() {}
+
+    /**
+     * Parses one whole line.
+     *
+     * @param length length of the line, its line feed included
+     * @throws MalformedLineException if it is not one
+     */
+    public void parse(byte[] bytes, int offset, int length) {
+        prepared = null;
+        parse(bytes, offset, length, true);
+    }
+
+    /**
+     * Parses the line of an entry. That is quick, however long the line is, if {@link #decodeSome} has finished with it.
+     *
+     * @throws MalformedLineException if it is malformed
+     */
+    public void parse(Entry entry) {
+        prepared = prepared != null && prepared.isOf(entry) && prepared.isComplete() ? prepared : null;
+        parse(entry.bytes(), entry.offset(), entry.length(), true);
+    }
+
+    /**
+     * Does the next part of the work of {@link #parse(Entry)}, and returns whether only a little is left. A binary value of 1 MiB takes
+     * too long for one turn of the thread that renews the lease. It ends the validity of answers about the line parsed last, and starts
+     * again if another line was parsed in between.
+     */
+    public boolean decodeSome(Entry entry) {
+        if (entry.length() <= STEP_BYTES) {
+            return true;
+        }
+        if (prepared == null || !prepared.isOf(entry)) {
+            prepared = new DecodedLine(entry, decoder);
+        }
+        return prepared.decodeSome(STEP_BYTES);
+    }
+
+    /** Parses the line of an entry; false if it is none. For those who may see it before the applier does, which stops the node then. */
+    public boolean tryParse(Entry entry) {
+        try {
+            parse(entry);
+            return true;
+        } catch (MalformedLineException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Parses one whole line of a snapshot of the first format, {@code SET <key> <value>}: like {@link #parse}, but there is no term.
+     *
+     * @throws MalformedLineException if it is not one
+     */
+    public void parseValue(byte[] bytes, int offset, int length) {
+        prepared = null;
+        parse(bytes, offset, length, false);
+        if (operation != Operation.SET || format != Format.FIRST) {
+            throw malformed(offset, "not \"SET <key> <value>\"");
+        }
+    }
+
+    private void parse(byte[] bytes, int offset, int length, boolean hasTerm) {
+        line = bytes;
+        start = offset;
+        int end = offset + length - 1;
+        if (length < 1 || bytes[end] != '\n') {
+            throw malformed(offset + length, "the line does not end in a line feed");
+        }
+        lineFeedAt = end;
+        operation = operationAt(offset);
+        operationEnd = offset + operation.start().length() - 1;
+        format = operation == Operation.SET || operation == Operation.NO_OP ? Format.FIRST : Format.LATEST;
+        change = null;
+        switch (operation) {
+            case SET, DEL, EXPIRE -> parseChange(operation, offset, !hasTerm);
+            case TXN -> parseChanges();
+            case FORMAT -> {
+                if (parseNextNumber("format") != Format.LATEST) {
+                    throw malformed(
+                            operationEnd - 1, "this version supports only the upgrade to format " + Format.LATEST);
+                }
+            }
+            case NO_OP -> {}
+        }
+        termStart = operationEnd + 1;
+        term = hasTerm ? parseNumber(termStart, end, "term") : 0;
+        if (operation == Operation.TXN) {
+            parseChangeAt(offset + operation.start().length());
+        }
+    }
+
+    /** Checks all changes of a TXN: each begins with its word, the term with a digit. */
+    private void parseChanges() {
+        int count = 0;
+        do {
+            if (++count > Entry.KEYS_MAX) {
+                throw malformed(operationEnd + 1, "more than " + Entry.KEYS_MAX + " changes");
+            }
+            parseChangeAt(operationEnd + 1);
+        } while (line[operationEnd + 1] > '9');
+        if (count == 1) {
+            throw malformed(start, "a TXN must have more than one change");
+        }
+    }
+
+    private void parseChangeAt(int from) {
+        Operation found = operationAt(from);
+        if (!found.hasKey()) {
+            throw malformed(from, found.word() + " is not allowed in a TXN");
+        }
+        parseChange(found, from, false);
+    }
+
+    private void parseChange(Operation found, int from, boolean endsLine) {
+        change = found;
+        keyStart = from + found.start().length();
+        if (prepared == null || !takePrepared(found.hasValue())) {
+            parseFields(found.hasValue(), endsLine);
+        }
+        operationEnd = valueEnd;
+        deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
+        if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
+            format = Format.LATEST;
+            operationEnd += Operation.UNTIL.length();
+            deadlineMillis = parseNextNumber("deadline");
+            if (deadlineMillis == 0) {
+                throw malformed(valueEnd + 1, "UNTIL 0 is not allowed");
+            }
+        }
+    }
+
+    private void parseFields(boolean hasValue, boolean endsLine) {
+        prepared = null;
+        isDecoded = false;
+        decodedStart = 0;
+        keyEnd = keyStart;
+        keyEnd = parseField(keyStart, lineFeedAt, false, "key");
+        keyLength = isDecoded ? decoder.size() : keyEnd - keyStart;
+        valueStart = hasValue ? keyEnd + 1 : keyEnd;
+        valueEnd = hasValue ? parseField(valueStart, lineFeedAt, endsLine, "value") : keyEnd;
+        valueLength = isDecoded ? decoder.size() - keyLength : valueEnd - valueStart;
+    }
+
+    /** Returns false if the line ends too early. */
+    private boolean takePrepared(boolean hasValue) {
+        int key = prepared.fieldAt(keyStart);
+        int last = key >= 0 && hasValue ? prepared.fieldAt(prepared.lineEnd(key) + 1) : key;
+        if (last < 0) {
+            return false;
+        }
+        isDecoded = true;
+        decodedStart = prepared.decodedStart(key);
+        keyLength = prepared.decodedStart(key + 1) - decodedStart;
+        valueLength = prepared.decodedStart(last + 1) - decodedStart - keyLength;
+        valueEnd = prepared.lineEnd(last);
+        format = decoder.isBinary() ? Format.LATEST : format;
+        return true;
+    }
+
+    private long parseNextNumber(String name) {
+        int from = operationEnd + 1;
+        operationEnd = endOfField(from, lineFeedAt, name);
+        return parseNumber(from, operationEnd, name);
+    }
+
+    private Operation operationAt(int from) {
+        for (Operation each : OPERATIONS) {
+            if (standsAt(from, each.start())) {
+                return each;
+            }
+        }
+        throw malformed(
+                from, "neither " + Stream.of(OPERATIONS).map(Operation::form).collect(Collectors.joining(" nor ")));
+    }
+
+    /** The entry that the line parsed last stands for; it keeps the array. */
+    public Entry entry(long session, long number) {
+        boolean isTagged = operation != Operation.NO_OP || SessionTag.isJudged(session);
+        return TaggedLines.one(
+                term, keyHash(), isTagged ? session : 0, isTagged ? number : 0, line, start, lineFeedAt + 1 - start);
+    }
+
+    /** Whether the line changes a key. Key, value and deadline are then those of its first change, until {@link #nextChange}. */
+    public boolean hasChange() {
+        return change != null;
+    }
+
+    /** Goes on to the next change of a TXN; false if there is none. */
+    public boolean nextChange() {
+        boolean hasMore = operationEnd + 1 < termStart;
+        if (hasMore) {
+            parseChangeAt(operationEnd + 1);
+        }
+        return hasMore;
+    }
+
+    /** What is done to the key: SET, DEL or EXPIRE. */
+    public Operation change() {
+        return change;
+    }
+
+    /** In cluster time; 0 if there is none. */
+    public long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    /** The first {@link Format} that has such a line. */
+    public int format() {
+        return format;
+    }
+
+    public Operation operation() {
+        return operation;
+    }
+
+    public Entry.Kind kind() {
+        return operation == Operation.NO_OP ? Entry.Kind.NO_OP : Entry.Kind.WRITE;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    /** Key of a write. */
+    public String key() {
+        return new String(fields(), keyOffset(), keyLength, StandardCharsets.UTF_8);
+    }
+
+    /** Value of a write; empty if its operation has none. */
+    public String value() {
+        return new String(fields(), valueOffset(), valueLength, StandardCharsets.UTF_8);
+    }
+
+    /** The length of the unescaped value, in bytes. */
+    public int valueLength() {
+        return valueLength;
+    }
+
+    /** Key and value of a write as a {@link KeyValue}. */
+    public byte[] keyValue() {
+        byte[] made = KeyValue.withRoom(keyLength, valueLength);
+        System.arraycopy(fields(), keyOffset(), made, KeyValue.keyStart(), keyLength);
+        System.arraycopy(fields(), valueOffset(), made, KeyValue.valueStart(made), valueLength);
+        return KeyValue.stamp(made, 0, deadlineMillis);
+    }
+
+    /** Hands over key and value of a write whose key has this hash, without a copy. */
+    public void giveKeyValue(long keyHash, KeyValueSink sink) {
+        sink.set(
+                keyHash,
+                fields(),
+                keyOffset(),
+                keyOffset() + keyLength,
+                valueOffset(),
+                valueOffset() + valueLength,
+                deadlineMillis);
+    }
+
+    /** The array that holds the unescaped key and value. */
+    private byte[] fields() {
+        return isDecoded ? decoder.bytes() : line;
+    }
+
+    private int keyOffset() {
+        return isDecoded ? decodedStart : keyStart;
+    }
+
+    private int valueOffset() {
+        return isDecoded ? decodedStart + keyLength : valueStart;
+    }
+
+    /** The hash that the tag of this line has. */
+    public long keyHash() {
+        return operation.hasKey() ? changedKeyHash() : operation == Operation.NO_OP ? KeyHash.NONE : Entry.MANY_KEYS;
+    }
+
+    /** {@link KeyHash} of the key. */
+    public long changedKeyHash() {
+        return KeyHash.of(fields(), keyOffset(), keyLength);
+    }
+
+    /** Unescapes a field that stands alone. */
+    String unescapeField(byte[] bytes, int from, int to) {
+        line = bytes;
+        start = from;
+        format = Format.FIRST;
+        decoder.clear();
+        isDecoded = true;
+        parseField(from, to, true, "text");
+        if (format != Format.FIRST) {
+            throw malformed(from, "bytes that are not text");
+        }
+        return new String(decoder.bytes(), 0, decoder.size(), StandardCharsets.UTF_8);
+    }
+
+    private boolean standsAt(int from, String word) {
+        if (lineFeedAt - from < word.length()) {
+            return false;
+        }
+        for (int i = 0; i < word.length(); i++) {
+            if (line[from + i] != word.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Validates the field that begins at {@code from}, and returns where it ends: before a space or, if it is the last one, at
+     * {@code end}. A change whose fields are all plain, as most are, is not copied.
+     */
+    private int parseField(int from, int end, boolean isLast, String name) {
+        int plainEnd = LineFormat.endOfPlain(line, from, end);
+        if (plainEnd > from && endsField(plainEnd, end, isLast)) {
+            if (isDecoded) {
+                decoder.append(line, from, plainEnd);
+            }
+            return plainEnd;
+        }
+        if (!isDecoded) {
+            isDecoded = true;
+            decoder.clear();
+            decoder.append(line, keyStart, keyEnd);
+        }
+        int stop = FieldDecoder.isEmptyField(line, from, end) ? from + 2 : decoder.decode(line, from, end, end);
+        if (stop == from || !endsField(stop, end, isLast)) {
+            int fieldEnd = isLast ? end : endOfField(from, end, name);
+            throw from == fieldEnd
+                    ? malformed(from, "the " + name + " is empty; an empty string must be written as \\e")
+                    : problemAt(stop, fieldEnd, name);
+        }
+        format = decoder.isBinary() ? Format.LATEST : format;
+        return stop;
+    }
+
+    private boolean endsField(int at, int end, boolean isLast) {
+        return isLast ? at == end : at < end && line[at] == ' ';
+    }
+
+    private int endOfField(int from, int end, String name) {
+        for (int at = from; at < end; at++) {
+            if (line[at] == ' ') {
+                return at;
+            }
+        }
+        throw malformed(end, "the line ends after its " + name);
+    }
+
+    /** Explains why the decoder stopped within a field that ends at {@code to}. */
+    private MalformedLineException problemAt(int at, int to, String name) {
+        if (line[at] == '\\') {
+            return malformed(at, at + 1 == to ? "a backslash with nothing after it" : problemWithEscape(at, to));
+        }
+        int codePoint = LineFormat.codePointAt(line, at, to);
+        return malformed(
+                at,
+                codePoint == LineFormat.INVALID
+                        ? "not well-formed UTF-8"
+                        : String.format("U+%04X must be escaped in the %s", codePoint, name));
+    }
+
+    private String problemWithEscape(int at, int to) {
+        return switch (line[at + 1]) {
+            case 'e' -> "\\e, the empty string, must be the whole field";
+            case 'u' -> {
+                int codePoint = LineFormat.hex(line, at + 2, 4, to);
+                yield codePoint == LineFormat.INVALID
+                        ? "\\u needs four lower-case hex digits"
+                        : String.format("U+%04X must not be escaped with \\u", codePoint);
+            }
+            case 'x' ->
+                LineFormat.hex(line, at + 2, 2, to) == LineFormat.INVALID
+                        ? "\\x needs two lower-case hex digits"
+                        : "well-formed UTF-8 must not be escaped with \\x";
+            default -> "unknown escape";
+        };
+    }
+
+    private long parseNumber(int from, int end, String name) {
+        if (from >= end) {
+            throw malformed(end, "the " + name + " is missing");
+        }
+        if (line[from] == '0' && end > from + 1) {
+            throw malformed(from, "the " + name + " starts with a zero");
+        }
+        long parsed = 0;
+        for (int at = from; at < end; at++) {
+            int digit = line[at] - '0';
+            if (digit < 0 || digit > 9) {
+                throw malformed(at, "the " + name + " is not a number");
+            }
+            if (parsed > (Long.MAX_VALUE - digit) / 10) {
+                throw malformed(from, "the " + name + " is too large");
+            }
+            parsed = parsed * 10 + digit;
+        }
+        return parsed;
+    }
+
+    private MalformedLineException malformed(int at, String problem) {
+        return new MalformedLineException(at - start + 1, problem);
+    }
+}

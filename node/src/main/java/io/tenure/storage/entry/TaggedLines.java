@@ -1,0 +1,118 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryBatch;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.stream.LongStream;
+
+/**
+ * Entries as they travel: their lines in one array and, in another, a tag for each, laid out as {@code Batch.tags} of
+ * {@code peer.proto}. An object for each term speaks of the entries of that term only; places and line ends count from the first
+ * entry of all that came together. Nobody writes to the arrays any more.
+ */
+public final class TaggedLines implements EntryBatch {
+    /** Of a tag: where the line ends, counted from the first line's start; key hash, session, number. */
+    public static final int TAG_BYTES = Integer.BYTES + 3 * Long.BYTES;
+
+    private static final int KEY_HASH = Integer.BYTES;
+    private static final int SESSION = KEY_HASH + Long.BYTES;
+    private static final int NUMBER = SESSION + Long.BYTES;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final long term;
+    private final byte[] text;
+    private final int textOffset;
+    private final byte[] tags;
+    private final int tagsOffset;
+
+    /** Makes one of lines that begin at {@code textOffset} and tags that begin at {@code tagsOffset}. */
+    public TaggedLines(long term, byte[] text, int textOffset, byte[] tags, int tagsOffset) {
+        this.term = term;
+        this.text = text;
+        this.textOffset = textOffset;
+        this.tags = tags;
+        this.tagsOffset = tagsOffset;
+    }
+
+    /**
+     * Makes an entry on its own over a slice of {@code bytes}, which the caller gives up.
+     *
+     * @param keyHash 64-bit hash of the key of a write; {@link Entry#NO_KEY} makes it a NO-OP
+     * @param session client session, or {@link Entry#NO_SESSION}
+     * @param number request number in the session
+     */
+    public static Entry one(long term, long keyHash, long session, long number, byte[] bytes, int offset, int length) {
+        byte[] tag = new byte[TAG_BYTES];
+        putTag(tag, 0, length, keyHash, session, number);
+        return new Entry(new TaggedLines(term, bytes, offset, tag, 0), 0);
+    }
+
+    /** Writes the tag of the entry at {@code place}, counted from 0, into tags that begin with the array. */
+    public static void putTag(byte[] tags, int place, int lineEnd, long keyHash, long session, long number) {
+        int at = place * TAG_BYTES;
+        INTS.set(tags, at, lineEnd);
+        LONGS.set(tags, at + KEY_HASH, keyHash);
+        LONGS.set(tags, at + SESSION, session);
+        LONGS.set(tags, at + NUMBER, number);
+    }
+
+    /** Where the line at {@code place} ends, exclusive, counted from the first line's start. */
+    public int lineEnd(int place) {
+        return (int) INTS.get(tags, tag(place));
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public byte[] text() {
+        return text;
+    }
+
+    @Override
+    public int lineOffset(int place) {
+        return place == 0 ? textOffset : textOffset + lineEnd(place - 1);
+    }
+
+    @Override
+    public int lineLength(int place) {
+        return place == 0 ? lineEnd(0) : lineEnd(place) - lineEnd(place - 1);
+    }
+
+    @Override
+    public long keyHash(int place) {
+        return (long) LONGS.get(tags, tag(place) + KEY_HASH);
+    }
+
+    @Override
+    public long[] keyHashes(int place) {
+        LineParser parser = new LineParser();
+        LongStream.Builder hashes = LongStream.builder();
+        if (parser.tryParse(new Entry(this, place))) {
+            for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
+                hashes.add(parser.changedKeyHash());
+            }
+        }
+        return hashes.build().toArray();
+    }
+
+    @Override
+    public long session(int place) {
+        return (long) LONGS.get(tags, tag(place) + SESSION);
+    }
+
+    @Override
+    public long number(int place) {
+        return (long) LONGS.get(tags, tag(place) + NUMBER);
+    }
+
+    private int tag(int place) {
+        return tagsOffset + place * TAG_BYTES;
+    }
+}

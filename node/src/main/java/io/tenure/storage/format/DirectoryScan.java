@@ -1,0 +1,123 @@
+package io.tenure.storage.format;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotVisitor;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads what counts in a node's folder, in the one order in which it does: the snapshot, the rolled pairs of log files, the
+ * current pair. Changes nothing. What damage means is up to the visitor: opening stops at it, {@code verify} prints it, a repair
+ * asks peers for what is lacking.
+ */
+public final class DirectoryScan {
+    private final Disk disk;
+    private final LogDirectory folder;
+
+    public DirectoryScan(Disk disk, LogDirectory folder) {
+        this.disk = disk;
+        this.folder = folder;
+    }
+
+    /**
+     * Reads the snapshot, also one that is just being installed.
+     *
+     * @param install what is being installed, null if nothing is
+     * @return what it says of itself; null if there is none
+     * @throws io.tenure.storage.snapshot.CorruptSnapshotException if it is not what was written
+     */
+    public SnapshotHeader readSnapshot(EntryId install, SnapshotVisitor visitor) throws IOException {
+        String file = folder.snapshotOf(install);
+        return disk.exists(file) ? new SnapshotReader(disk, file).read(visitor) : null;
+    }
+
+    /** Of the files that a node can do without, those that are not as they were written. */
+    public List<String> damagedNotes() throws IOException {
+        List<String> damaged = new ArrayList<>();
+        for (String name : List.of(LogDirectory.MEMBERS, LogDirectory.FORMATS, LogDirectory.TIME)) {
+            ChecksummedFile note = new ChecksummedFile(disk, folder.path(), name);
+            if (note.isDamaged()) {
+                damaged.add(note.path());
+            }
+        }
+        return damaged;
+    }
+
+    /**
+     * Reads the log; nothing if a snapshot is being put in its place.
+     *
+     * @param forced entries up to here are known to have been forced; the records of the current pair may prove more
+     * @param visitor is shown each pair in order and says who takes what is found in it; null ends the walk
+     */
+    public void readLog(Metadata metadata, long forced, Function<SegmentFiles, SegmentScan.Findings> visitor)
+            throws IOException {
+        if (metadata.install() != null) {
+            return;
+        }
+        Segment start = metadata.logStart().segment();
+        long term = metadata.logStart().base().term();
+        SegmentScan.Result before = null;
+        for (LogDirectory.Pair files : folder.pairsFrom(start.firstIndex())) {
+            if (before != null) {
+                start = before.isDamaged()
+                        ? startAfterDamage(before.good(), files)
+                        : before.good().next();
+                term = before.lastTerm();
+            }
+            SegmentFiles pair = new SegmentFiles(
+                    disk,
+                    files.text(),
+                    files.index(),
+                    files.isRolled(),
+                    missing(files, before == null),
+                    start,
+                    before != null && before.endsDamaged(),
+                    files.isRolled() ? files.last() : mark(files, start, forced),
+                    metadata.committed());
+            SegmentScan.Findings findings = visitor.apply(pair);
+            if (findings == null) {
+                return;
+            }
+            before = pair.read(term, findings);
+            findings.end(before);
+        }
+    }
+
+    /** The first file of a pair that should be there and is not; null if there is none. */
+    private String missing(LogDirectory.Pair files, boolean isFirst) throws IOException {
+        boolean hasText = disk.exists(files.text());
+        boolean hasIndex = disk.exists(files.index());
+        // A crash in the midst of a roll may leave one of the current files, or none. If both files of a rolled pair
+        // are gone, the gap between its neighbours tells.
+        boolean isDue = files.isRolled() ? hasText || hasIndex : isFirst || folder.size(files.text()) > 0;
+        return !isDue || (hasText && hasIndex) ? null : hasText ? files.index() : files.text();
+    }
+
+    /** Entries of the current pair up to here are proven to have been forced. */
+    private long mark(LogDirectory.Pair files, Segment start, long forced) throws IOException {
+        try (DiskFile lines = disk.openIfThere(files.text());
+                DiskFile records = disk.openIfThere(files.index())) {
+            long proven = new SegmentScan(start, lines, records).provenMark();
+            return Math.max(Math.max(forced, start.firstIndex() - 1), proven);
+        }
+    }
+
+    /** After a damaged pair, the next one's own first record tells best where that begins. */
+    private Segment startAfterDamage(Segment damaged, LogDirectory.Pair files) throws IOException {
+        Segment next = damaged.next();
+        try (DiskFile records = disk.openIfThere(files.index())) {
+            IndexRecord first = new IndexRecord();
+            boolean tells = new RecordReader(records).read(0, first) && first.offset() > damaged.baseOffset();
+            return tells
+                    ? new Segment(next.firstIndex(), first.offset(), next.baseChecksum(), 0, 0, next.baseChecksum())
+                    : next;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.tenure.storage.format;
+
+import io.tenure.storage.disk.Disk;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code formats.txt}: the format that each peer allowed in its latest handshake, as in {@code node 1 allows 2}; so one that is down does not
+ * hold up the switch. Without the file they have to be heard again. One thread at a time.
+ */
+public final class FormatsFile {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FormatsFile.class);
+    private static final Pattern LINE = Pattern.compile("node (\\d{1,9}) allows (\\d{1,9})\n");
+
+    private final ChecksummedFile file;
+    private Map<Integer, Integer> noted = Map.of();
+
+    /** Of that folder; nothing is read yet. */
+    public FormatsFile(Disk disk, String folder) {
+        file = new ChecksummedFile(disk, folder, LogDirectory.FORMATS);
+    }
+
+    /**
+     * Reads it, if it is there.
+     *
+     * @throws StorageException if the disk fails
+     */
+    public Map<Integer, Integer> read() {
+        String text;
+        try {
+            text = file.disk().exists(file.path()) ? file.read() : "";
+        } catch (IOException e) {
+            throw StorageException.unusable(file.folder(), e);
+        }
+        if (text == null) {
+            LOGGER.warn(
+                    "Corrupt data: {}. The node rebuilds the file as its peers"
+                            + " connect. Check the disk, which may be failing",
+                    file.path());
+            return noted;
+        }
+        noted = new TreeMap<>();
+        for (Matcher line = LINE.matcher(text); line.find(); ) {
+            noted.put(Integer.valueOf(line.group(1)), Integer.valueOf(line.group(2)));
+        }
+        return noted;
+    }
+
+    /** What was read or written last, by node. */
+    public Map<Integer, Integer> noted() {
+        return noted;
+    }
+
+    ChecksummedFile file() {
+        return file;
+    }
+
+    /** Replaces it, durably. */
+    public void write(Map<Integer, Integer> allowed) throws IOException {
+        StringBuilder lines = new StringBuilder();
+        allowed.forEach((node, format) -> lines.append("node " + node + " allows " + format + '\n'));
+        file.write(lines.toString());
+        noted = allowed;
+    }
+}

@@ -1,0 +1,384 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import io.tenure.storage.snapshot.SnapshotWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Names of the log files in a node's folder, and the steps by which a pair is rolled and un-rolled. The folder is forced
+ * after every step, so that a crash leaves one of these, in this order when rolling and backwards when un-rolling:
+ *
+ * <pre>
+ * 0  logs.txt    logs.idx
+ * 1  logs-F.txt  logs.idx
+ * 2  logs-F.txt  logs-F.idx
+ * 3  logs-F.txt  logs-F.idx  logs.txt (empty)
+ * 4  logs-F.txt  logs-F.idx  logs.txt (empty)  logs.idx (empty)
+ * </pre>
+ *
+ * Both files are forced before the first step; hence what bears a rolled name is known to be whole. Opening goes forwards
+ * from 1, 2 and 3 to 4.
+ */
+public final class LogDirectory {
+    static final String TEXT = "logs.txt";
+    static final String INDEX = "logs.idx";
+    static final String MEMBERS = "members.txt";
+    static final String FORMATS = "formats.txt";
+    static final String TIME = "time.txt";
+
+    /** What a repair puts aside. */
+    public static final String REPAIR_LINES = "repair-lines.tmp";
+
+    public static final String REPAIR_RECORDS = "repair-records.tmp";
+
+    private static final Pattern FIRST_INDEX = Pattern.compile("[1-9][0-9]{0,17}");
+    private static final String SNAPSHOT = "snapshot.txt";
+    private static final String INCOMING_SNAPSHOT = "snapshot.in";
+
+    private static final String ROLLED = "logs-";
+    private static final String TEXT_END = ".txt";
+    private static final String INDEX_END = ".idx";
+    private static final String TEMPORARY = ".tmp";
+
+    /** Temporary files that a killed process may leave. Others may be copies that people made, and stay. */
+    private static final Set<String> LEFTOVERS = Set.of(
+            TEXT + TEMPORARY,
+            INDEX + TEMPORARY,
+            MetadataFiles.NAME + TEMPORARY,
+            MetadataFiles.COPY_NAME + TEMPORARY,
+            MEMBERS + TEMPORARY,
+            FORMATS + TEMPORARY,
+            TIME + TEMPORARY,
+            REPAIR_LINES,
+            REPAIR_RECORDS,
+            SnapshotWriter.TEMPORARY,
+            INCOMING_SNAPSHOT);
+
+    /** End of the name of a file that is to take the place of the one without this end. */
+    private static final String REWRITTEN = ".rewritten";
+
+    /** While it is there, all rewritten files are whole, and take their places whatever happens. */
+    private static final String REWRITE_IS_WHOLE = "/rewrite-is-whole";
+
+    private final Disk disk;
+    private final String path;
+
+    public LogDirectory(Disk disk, String path) {
+        this.disk = disk;
+        this.path = path;
+    }
+
+    public String path() {
+        return path;
+    }
+
+    public String text() {
+        return path + '/' + TEXT;
+    }
+
+    public String index() {
+        return path + '/' + INDEX;
+    }
+
+    public String rolledText(long firstIndex) {
+        return path + '/' + ROLLED + firstIndex + TEXT_END;
+    }
+
+    public String rolledIndex(long firstIndex) {
+        return path + '/' + ROLLED + firstIndex + INDEX_END;
+    }
+
+    /**
+     * Makes the folder and the parents that are missing, and forces the names in it: a process that was killed between
+     * a step and its force leaves a name that only the system's cache knows, and no later step may become durable
+     * before that one.
+     */
+    public void create() throws IOException {
+        for (int at = path.indexOf('/', 1); at >= 0; at = path.indexOf('/', at + 1)) {
+            createFolder(path.substring(0, at));
+        }
+        createFolder(path);
+        disk.forceFolder(path);
+    }
+
+    /** Room on its disk, in bytes. */
+    public long usableBytes() throws IOException {
+        return disk.usableBytes(path);
+    }
+
+    /** Forces the names in the folder, and the folder's own name in the data directory. */
+    public void forceNames() throws IOException {
+        disk.forceFolder(path);
+        disk.forceFolder(Disk.parent(path));
+    }
+
+    /** Forces the name of the data directory. */
+    public void forceDataName() throws IOException {
+        disk.forceFolder(Disk.parent(Disk.parent(path)));
+    }
+
+    /** First indexes of the rolled pairs, in order; of each pair at least one file is there. */
+    public List<Long> rolled() throws IOException {
+        SortedSet<Long> firstIndexes = new TreeSet<>();
+        for (String name : disk.list(path)) {
+            long firstIndex = rolledFirstIndex(name);
+            if (firstIndex > 0) {
+                firstIndexes.add(firstIndex);
+            }
+        }
+        return new ArrayList<>(firstIndexes);
+    }
+
+    /** Whether the pair is in state 1: its text is rolled, its index not yet. */
+    public boolean isHalfRolled(long firstIndex) throws IOException {
+        return disk.exists(rolledText(firstIndex))
+                && !disk.exists(rolledIndex(firstIndex))
+                && disk.exists(index())
+                && !disk.exists(text());
+    }
+
+    /**
+     * Finishes what a killed process left half done: gives the snapshot that was being installed its name, or takes a
+     * roll from state 1 to 2.
+     */
+    public void finishSteps(Metadata metadata) throws IOException {
+        if (metadata.install() != null) {
+            if (snapshotOf(metadata.install()).equals(incomingSnapshot())) {
+                rename(incomingSnapshot(), snapshot());
+            }
+            return;
+        }
+        List<Long> rolled = rolled();
+        long newest = rolled.isEmpty() ? 0 : rolled.get(rolled.size() - 1);
+        if (newest > metadata.logStart().base().index() && isHalfRolled(newest)) {
+            rename(index(), rolledIndex(newest));
+        }
+    }
+
+    /**
+     * A pair of log files by its names.
+     *
+     * @param last last entry that a rolled one must hold, as the next one begins after it; 0 if none does
+     */
+    public record Pair(String text, String index, boolean isRolled, long last) {}
+
+    /**
+     * The pairs that hold the log from {@code firstIndex} on, in its order: the rolled ones, then the current one, which is not
+     * there yet in state 1. Files may be missing.
+     */
+    public List<Pair> pairsFrom(long firstIndex) throws IOException {
+        List<Long> firsts = new ArrayList<>(rolled());
+        firsts.removeIf(first -> first < firstIndex);
+        boolean isHalfRolled = !firsts.isEmpty() && isHalfRolled(firsts.get(firsts.size() - 1));
+        if (!firsts.isEmpty() && firsts.get(0) != firstIndex) {
+            firsts.add(0, firstIndex);
+        }
+        List<Pair> pairs = new ArrayList<>();
+        for (int i = 0; i < firsts.size(); i++) {
+            boolean isNewest = i + 1 == firsts.size();
+            String index = isNewest && isHalfRolled ? index() : rolledIndex(firsts.get(i));
+            pairs.add(new Pair(rolledText(firsts.get(i)), index, true, isNewest ? 0 : firsts.get(i + 1) - 1));
+        }
+        if (!isHalfRolled) {
+            pairs.add(new Pair(text(), index(), false, 0));
+        }
+        return pairs;
+    }
+
+    /** Makes the files of the next pair under other names, so that rolling needs no more room. Can be done again. */
+    public void prepareRoll() throws IOException {
+        for (String file : List.of(text() + TEMPORARY, index() + TEMPORARY)) {
+            if (disk.exists(file)) {
+                disk.delete(file); // Somebody may have made a copy of that name, which is no empty log.
+            }
+            createFile(file);
+        }
+    }
+
+    /** From state 0 to 4, after {@link #prepareRoll}; both files are forced, and closed. */
+    public void roll(long firstIndex) throws IOException {
+        rename(text(), rolledText(firstIndex));
+        rename(index(), rolledIndex(firstIndex));
+        rename(text() + TEMPORARY, text());
+        rename(index() + TEMPORARY, index());
+    }
+
+    /** From state 4, where both files are empty, forced and closed, to 0. */
+    public void unroll(long firstIndex) throws IOException {
+        delete(index());
+        delete(text());
+        rename(rolledIndex(firstIndex), index());
+        rename(rolledText(firstIndex), text());
+    }
+
+    /** Makes what is missing of the current pair, from states 2 and 3 to 4. */
+    public void createFiles() throws IOException {
+        createFile(text());
+        createFile(index());
+    }
+
+    /** Deletes rolled pairs, and halves of them, whose first index is at most {@code index}. */
+    public void deleteRolled(long index) throws IOException {
+        boolean changed = false;
+        for (String name : disk.list(path)) {
+            long firstIndex = rolledFirstIndex(name);
+            if (firstIndex > 0 && firstIndex <= index) {
+                disk.delete(path + '/' + name);
+                changed = true;
+            }
+        }
+        if (changed) {
+            disk.forceFolder(path);
+        }
+    }
+
+    /** Deletes all log files, which are closed. */
+    public void deleteAll() throws IOException {
+        for (String name : disk.list(path)) {
+            if (isOfLog(name)) {
+                disk.delete(path + '/' + name);
+            }
+        }
+        disk.forceFolder(path);
+    }
+
+    /** Whether a file of that name holds a part of the log. */
+    public static boolean isOfLog(String name) {
+        return rolledFirstIndex(name) > 0 || name.equals(TEXT) || name.equals(INDEX);
+    }
+
+    /** Deletes temporary files, which a process that broke off left. */
+    public void deleteLeftovers() throws IOException {
+        for (String name : disk.list(path)) {
+            if (LEFTOVERS.contains(name)) {
+                disk.delete(path + '/' + name);
+            }
+        }
+    }
+
+    /** An empty file that is to take the place of the one at {@code file}, to be filled and forced. */
+    public DiskFile newRewritten(String file) throws IOException {
+        return disk.openNew(file + REWRITTEN);
+    }
+
+    /** Puts all rewritten files, which are forced and closed, in their places: all of them or, after a crash before that, none. */
+    public void commitRewrite() throws IOException {
+        disk.forceFolder(path);
+        createFile(path + REWRITE_IS_WHOLE);
+        finishRewrite();
+    }
+
+    /** Goes on with a {@link #commitRewrite} that broke off, or drops what was written for one that never began. */
+    public void finishRewrite() throws IOException {
+        boolean isWhole = disk.exists(path + REWRITE_IS_WHOLE);
+        for (String name : disk.list(path)) {
+            String file = path + '/' + name;
+            if (name.endsWith(REWRITTEN) && isWhole) {
+                disk.rename(file, file.substring(0, file.length() - REWRITTEN.length()));
+            } else if (name.endsWith(REWRITTEN)) {
+                disk.delete(file);
+            }
+        }
+        if (isWhole) {
+            disk.forceFolder(path);
+            delete(path + REWRITE_IS_WHOLE);
+        }
+    }
+
+    public String snapshot() {
+        return path + '/' + SNAPSHOT;
+    }
+
+    public String incomingSnapshot() {
+        return path + '/' + INCOMING_SNAPSHOT;
+    }
+
+    /**
+     * The file of the snapshot that counts: while one is being installed, perhaps still the received file. A received
+     * file of another snapshot came later, and does not count.
+     *
+     * @param install what is being installed, null if nothing is
+     */
+    public String snapshotOf(EntryId install) throws IOException {
+        if (install == null || !disk.exists(incomingSnapshot())) {
+            return snapshot();
+        }
+        try {
+            EntryId incoming =
+                    new SnapshotReader(disk, incomingSnapshot()).readHeader().last();
+            return incoming.equals(install) ? incomingSnapshot() : snapshot();
+        } catch (CorruptSnapshotException e) {
+            return snapshot();
+        }
+    }
+
+    /** Whether a node has written anything here. */
+    public boolean isUsed() throws IOException {
+        return disk.exists(snapshot()) || !rolled().isEmpty() || size(text()) > 0 || size(index()) > 0;
+    }
+
+    /** Bytes of a file; 0 if it is missing. */
+    public long size(String file) throws IOException {
+        try (DiskFile opened = disk.openIfThere(file)) {
+            return opened.size();
+        }
+    }
+
+    /** A file to be filled, forced and then given to {@link #replaceIndex}. */
+    public DiskFile newIndex() throws IOException {
+        return disk.openNew(index() + TEMPORARY);
+    }
+
+    /** Puts the new index file in the place of the old one. */
+    public void replaceIndex() throws IOException {
+        rename(index() + TEMPORARY, index());
+    }
+
+    /** Gives a file another name in this folder, durably. */
+    public void rename(String from, String to) throws IOException {
+        disk.rename(from, to);
+        disk.forceFolder(path);
+    }
+
+    private void delete(String file) throws IOException {
+        disk.delete(file);
+        disk.forceFolder(path);
+    }
+
+    private void createFolder(String folder) throws IOException {
+        if (!disk.exists(folder)) {
+            disk.createFolder(folder);
+            disk.forceFolder(Disk.parent(folder));
+        }
+    }
+
+    private void createFile(String file) throws IOException {
+        if (!disk.exists(file)) {
+            try (DiskFile created = disk.open(file)) {
+                created.force();
+            }
+            disk.forceFolder(path);
+        }
+    }
+
+    private static long rolledFirstIndex(String name) {
+        boolean named = name.startsWith(ROLLED) && (name.endsWith(TEXT_END) || name.endsWith(INDEX_END));
+        String digits = named ? name.substring(ROLLED.length(), name.length() - TEXT_END.length()) : "";
+        return FIRST_INDEX.matcher(digits).matches() ? Long.parseLong(digits) : 0;
+    }
+
+    /** Whether the path is that of {@code logs.txt}, or of the file that is about to be. */
+    public static boolean isActiveText(String path) {
+        return path.endsWith("/" + TEXT) || path.endsWith("/" + TEXT + TEMPORARY);
+    }
+}

@@ -1,0 +1,235 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.HardState;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code members.txt}: the ids of all members of the cluster that a folder belongs to, so that a node which is started with another
+ * list is refused. Two majorities of different lists need not have a node in common: both could elect a leader, and acknowledged
+ * writes would be lost. Addresses may change, and so may the list of a node that has not taken part yet.
+ *
+ * <pre>
+ * members 0 1 2
+ * empty 2              members that never held anything, by the operator's word
+ * checksum 1a2b3c4d
+ * </pre>
+ *
+ * A damaged one is made anew from the settings, as the other members know the list, too.
+ */
+public final class MembersFile {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MembersFile.class);
+    private static final String MEMBERS = "members";
+    private static final String EMPTY = "empty";
+
+    private final Disk disk;
+    private final String folder;
+    private final int self;
+    private final ChecksummedFile file;
+
+    /**
+     * What the file says.
+     *
+     * @param empty members that never held anything, as the operator says
+     */
+    private record Noted(SortedSet<Integer> members, SortedSet<Integer> empty) {}
+
+    /** The file of the node {@code self}, in its folder. */
+    public MembersFile(Disk disk, String folder, int self) {
+        this.disk = disk;
+        this.folder = folder;
+        this.self = self;
+        this.file = new ChecksummedFile(disk, folder, LogDirectory.MEMBERS);
+    }
+
+    /**
+     * Holds the members of the settings against those that the folder knows, and notes them if it knows none.
+     *
+     * @param members of the settings, this node among them
+     * @param settingsFile for the message
+     * @return members that never held anything, by the operator's word
+     * @throws StorageException if they are others; the message names both lists, where they stand, and the way out
+     */
+    public SortedSet<Integer> hold(Collection<Integer> members, String settingsFile) {
+        SortedSet<Integer> listed = new TreeSet<>(members);
+        try {
+            Noted noted = check(listed, settingsFile);
+            return noted == null ? note(listed, settingsFile).empty : noted.empty;
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    /** Notes the list, unless a process that uses the folder relies on another one. */
+    private Noted note(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        new LogDirectory(disk, folder).create();
+        Closeable lock = disk.lock(folder);
+        try {
+            Noted noted = check(listed, settingsFile);
+            if (noted == null) {
+                noted = new Noted(listed, new TreeSet<>());
+                write(noted);
+            }
+            return noted;
+        } finally {
+            lock.close();
+        }
+    }
+
+    /** Like {@link #hold}, for a look that changes nothing. */
+    public void check(Collection<Integer> members, String settingsFile) {
+        try {
+            check(new TreeSet<>(members), settingsFile);
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    private Noted check(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        Noted noted = read();
+        if (noted != null && !noted.members.equals(listed) && hasTakenNoPart()) {
+            return null;
+        }
+        if (noted != null && !noted.members.equals(listed)) {
+            throw other(listed, settingsFile, words(noted.members), folder + '/' + LogDirectory.MEMBERS);
+        }
+        if (noted == null) {
+            holdAgainstMetadata(listed, settingsFile);
+        }
+        return noted;
+    }
+
+    /**
+     * Notes that these members never held anything: a new cluster may elect its first leader without having heard them.
+     *
+     * @throws StorageException if this node is running
+     */
+    public void noteEmpty(Collection<Integer> members, String settingsFile, Collection<Integer> empty) {
+        SortedSet<Integer> known = hold(members, settingsFile);
+        try {
+            Closeable lock = disk.lock(folder);
+            try {
+                known.addAll(empty);
+                write(new Noted(new TreeSet<>(members), known));
+            } finally {
+                lock.close();
+            }
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    /** Whether the node has no entry, has met no other and knows of no term: so nobody can rely on its list, a wrong one perhaps. */
+    private boolean hasTakenNoPart() throws IOException {
+        LogDirectory files = new LogDirectory(disk, folder);
+        for (String name : disk.list(folder)) {
+            boolean isOfData = LogDirectory.isOfLog(name) || (folder + '/' + name).equals(files.snapshot());
+            if (isOfData && size(folder + '/' + name) > 0) {
+                return false;
+            }
+        }
+        try {
+            Metadata metadata = new MetadataFiles(disk, folder).read();
+            return metadata != null
+                    && metadata.peers().isEmpty()
+                    && metadata.hardState().equals(HardState.INITIAL);
+        } catch (CorruptionException e) {
+            LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private long size(String path) throws IOException {
+        try (DiskFile opened = disk.openForReading(path)) {
+            return opened.size();
+        }
+    }
+
+    /** A folder that is older than this file tells whom its node has met, and one with commits that met nobody was alone. */
+    private void holdAgainstMetadata(SortedSet<Integer> listed, String settingsFile) throws IOException {
+        if (!disk.exists(folder)) {
+            return;
+        }
+        Metadata metadata;
+        try {
+            metadata = new MetadataFiles(disk, folder).read();
+        } catch (CorruptionException e) {
+            LOGGER.debug("can't read the members from the metadata: {}", e.getMessage());
+            return; // The damage is told where it is mended.
+        }
+        if (metadata == null || metadata.hardState().rejoining()) {
+            return;
+        }
+        SortedSet<Integer> met = new TreeSet<>();
+        metadata.peers().forEach(peer -> met.add(peer.id()));
+        boolean wasAlone = met.isEmpty() && metadata.committed() > 0 && listed.size() > 1;
+        met.add(self);
+        if (wasAlone || !listed.containsAll(met)) {
+            String whom = wasAlone
+                    ? words(met) + " (this node has never connected to another member)"
+                    : words(met) + " at least";
+            throw other(listed, settingsFile, whom, folder + '/' + MetadataFiles.NAME);
+        }
+    }
+
+    private static StorageException other(
+            SortedSet<Integer> listed, String settingsFile, String known, String knownFrom) {
+        return new StorageException(
+                "The members are " + words(listed) + " in " + settingsFile + ", but " + known + " according to "
+                        + knownFrom + ". The node did not start, because two different lists could elect two leaders"
+                        + " and lose writes. To recover: restore the old list in the settings. The"
+                        + " addresses of members can change, but members can't be added or removed");
+    }
+
+    /** Ids as the file has them. */
+    private static String words(Collection<Integer> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    /** Null if there is none, or it is damaged. */
+    private Noted read() throws IOException {
+        String path = folder + '/' + LogDirectory.MEMBERS;
+        if (!disk.exists(path)) {
+            return null;
+        }
+        String text = file.read();
+        if (text == null) {
+            LOGGER.warn(
+                    "Corrupt data: {}. The node rebuilds the file from the settings. Check the disk, which may be failing",
+                    path);
+            return null;
+        }
+        SortedSet<Integer> members = new TreeSet<>();
+        SortedSet<Integer> empty = new TreeSet<>();
+        text.lines().forEach(line -> {
+            String[] words = line.split(" ", -1);
+            SortedSet<Integer> ids =
+                    words[0].equals(MEMBERS) ? members : words[0].equals(EMPTY) ? empty : new TreeSet<>();
+            for (int i = 1; i < words.length; i++) {
+                ids.add(Integer.parseInt(words[i]));
+            }
+        });
+        return new Noted(members, empty);
+    }
+
+    private void write(Noted noted) throws IOException {
+        String lines = MEMBERS
+                + ' '
+                + words(noted.members)
+                + '\n'
+                + (noted.empty.isEmpty() ? "" : EMPTY + ' ' + words(noted.empty) + '\n');
+        file.write(lines);
+    }
+
+    ChecksummedFile file() {
+        return file;
+    }
+}

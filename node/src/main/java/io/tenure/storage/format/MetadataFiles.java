@@ -1,0 +1,189 @@
+package io.tenure.storage.format;
+
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.DiskFullException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The two copies of the metadata. Each is replaced atomically: temporary file, force, rename, force the folder. What a
+ * caller must be able to rely on is written to both before it goes on, one after the other; so at any time at least one
+ * of them is whole and holds all that was promised.
+ */
+public final class MetadataFiles {
+    public static final String NAME = "metadata.txt";
+    public static final String COPY_NAME = "metadata.copy.txt";
+
+    public static final List<String> NAMES = List.of(NAME, COPY_NAME);
+
+    private static final String TEMPORARY = ".tmp";
+    private static final int BYTES_MAX = 64 << 10;
+
+    private final Disk disk;
+    private final String folder;
+    private boolean copyIsNewer;
+
+    /** Copies that the disk could not read completely the last time. */
+    private final Set<String> unreadable = new HashSet<>();
+
+    public MetadataFiles(Disk disk, String folder) {
+        this.disk = disk;
+        this.folder = folder;
+    }
+
+    /**
+     * The newer of the valid copies, null if there are no copies.
+     *
+     * @throws StorageException if there are copies and none is valid
+     */
+    public Metadata read() throws IOException {
+        StringBuilder problems = new StringBuilder();
+        Metadata main = read(NAME, problems);
+        Metadata copy = read(COPY_NAME, problems);
+        if (main == null && copy == null) {
+            if (problems.isEmpty()) {
+                return null;
+            }
+            throw new CorruptionException(
+                    "Corrupt data: " + problems + ". No intact copy of the metadata is left, so this node has"
+                            + " lost its term and vote. Nothing was changed");
+        }
+        copyIsNewer = main == null || (copy != null && copy.write() > main.write());
+        return copyIsNewer ? copy : main;
+    }
+
+    /** The newer of the valid copies, null if there is none. */
+    public Metadata readIfValid() throws IOException {
+        try {
+            return read();
+        } catch (CorruptionException e) {
+            return null;
+        }
+    }
+
+    /** Problems with the copies, empty if both are valid. */
+    public String problems() throws IOException {
+        StringBuilder problems = new StringBuilder();
+        read(NAME, problems);
+        read(COPY_NAME, problems);
+        return problems.toString();
+    }
+
+    /** Problems with the copies of a node that has started, so that both must be there; empty if both are valid. */
+    public String problemsOfBoth() throws IOException {
+        StringBuilder problems = new StringBuilder(problems());
+        for (String name : NAMES) {
+            if (!disk.exists(path(name))) {
+                problems.append(problems.isEmpty() ? "" : "; ").append(path(name) + ": it is missing");
+            }
+        }
+        return problems.toString();
+    }
+
+    /**
+     * To be called after {@link #read} has found no good copy, before a node concludes that its votes are forgotten: if
+     * neither place can be read, it is rather the whole disk that is away, perhaps that of other members, too, and it
+     * may come back with everything.
+     *
+     * @throws StorageException if the disk could read neither copy
+     */
+    public void requireReadable() {
+        if (unreadable.containsAll(NAMES)) {
+            throw new StorageException(
+                    "Can't use " + folder + ": neither copy of the metadata is readable, so the whole disk may"
+                            + " have failed. Nothing was changed. Check the disk first. " + StorageException.WAY_OUT);
+        }
+    }
+
+    /** Writes both copies; they are durable when this returns. Returns what it wrote. */
+    public Metadata write(Metadata metadata) throws IOException {
+        Metadata next = metadata.next();
+        prepare(NAME, next);
+        prepare(COPY_NAME, next);
+        adopt(NAMES);
+        copyIsNewer = true;
+        return next;
+    }
+
+    /**
+     * Has both copies say that the switch of formats is at {@code index}, before that line or a later snapshot is put in the folder; or with 0
+     * that there is none, after the line is gone for good. Returns what they say.
+     */
+    public Metadata writeSwitch(Metadata metadata, long index) throws IOException {
+        return metadata.identity().switchIndex() == index ? metadata : write(metadata.withSwitchAt(index));
+    }
+
+    /** Writes the older copy only, for news whose loss harms nobody. Returns what it wrote. */
+    public Metadata note(Metadata metadata) throws IOException {
+        Metadata next = metadata.next();
+        String name = copyIsNewer ? NAME : COPY_NAME;
+        prepare(name, next);
+        adopt(List.of(name));
+        copyIsNewer = !copyIsNewer;
+        return next;
+    }
+
+    private Metadata read(String name, StringBuilder problems) throws IOException {
+        if (!disk.exists(path(name))) {
+            return null;
+        }
+        byte[] bytes = bytes(name);
+        try {
+            return Metadata.parse(bytes);
+        } catch (IllegalArgumentException e) {
+            problems.append(problems.isEmpty() ? "" : "; ")
+                    .append(path(name))
+                    .append(": ")
+                    .append(e.getMessage());
+            return null;
+        }
+    }
+
+    private byte[] bytes(String name) throws IOException {
+        try (DiskFile file = disk.openForReading(path(name))) {
+            ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            file.readFully(0, buffer);
+            if (file.isUnreadable(0, buffer.capacity())) {
+                unreadable.add(name);
+            } else {
+                unreadable.remove(name);
+            }
+            return buffer.array();
+        }
+    }
+
+    /** Puts what was prepared in its place. All of it is whole and forced: a crash in between leaves whole copies, old or new. */
+    private void adopt(List<String> names) throws IOException {
+        for (String name : names) {
+            disk.rename(temporary(name), path(name));
+        }
+        disk.forceFolder(folder);
+    }
+
+    private String path(String name) {
+        return folder + '/' + name;
+    }
+
+    private String temporary(String name) {
+        return path(name) + TEMPORARY;
+    }
+
+    /** Writes and forces the next version beside the copy that it will replace. */
+    private void prepare(String name, Metadata metadata) throws IOException {
+        String temporary = temporary(name);
+        try (DiskFile file = disk.openNew(temporary)) {
+            file.write(0, ByteBuffer.wrap(metadata.toBytes()));
+            file.force();
+        } catch (DiskFullException e) {
+            // There may have been no room even for the name.
+            if (disk.exists(temporary)) {
+                disk.delete(temporary);
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.tenure.storage.format;
+
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.entry.LineFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Reads records of an index file by slot, quickly if the slots go up. */
+public final class RecordReader {
+    private static final int SLOTS_PER_READ = 1024;
+
+    private final DiskFile file;
+    private final long slots;
+    private final ByteBuffer window =
+            ByteBuffer.allocate(SLOTS_PER_READ * IndexRecord.LENGTH).limit(0);
+    private long windowSlot;
+
+    public RecordReader(DiskFile file) throws IOException {
+        this.file = file;
+        this.slots = file.size() / IndexRecord.LENGTH;
+    }
+
+    /** Number of whole slots. */
+    long slots() {
+        return slots;
+    }
+
+    /** Reads the record in {@code slot}; false if the file ends before. */
+    public boolean read(long slot, IndexRecord record) throws IOException {
+        if (slot >= slots) {
+            return false;
+        }
+        if (slot < windowSlot || slot >= windowSlot + window.limit() / IndexRecord.LENGTH) {
+            window.clear().limit((int) Math.min(SLOTS_PER_READ, slots - slot) * IndexRecord.LENGTH);
+            file.readFully(slot * IndexRecord.LENGTH, window);
+            windowSlot = slot;
+        }
+        record.readFrom(window, (int) (slot - windowSlot) * IndexRecord.LENGTH);
+        return true;
+    }
+
+    /** Reads one record and no more; false if there is none. */
+    public static boolean readOne(DiskFile file, long slot, IndexRecord record) throws IOException {
+        if (slot < 0 || (slot + 1) * IndexRecord.LENGTH > file.size()) {
+            return false;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(IndexRecord.LENGTH);
+        file.readFully(slot * IndexRecord.LENGTH, bytes);
+        record.readFrom(bytes, 0);
+        return true;
+    }
+
+    /**
+     * Reads the line that a record describes from a text that begins at {@code baseOffset}; null if it can't be where
+     * the record says.
+     */
+    public static byte[] readLine(DiskFile text, long baseOffset, IndexRecord record) throws IOException {
+        long position = record.offset() - baseOffset;
+        int length = record.length();
+        if (length <= 0 || length > LineFormat.LINE_BYTES_MAX || position < 0 || position > text.size() - length) {
+            return null;
+        }
+        byte[] line = new byte[length];
+        text.readFully(position, ByteBuffer.wrap(line));
+        return line;
+    }
+
+    /** Whether the disk did not give back what {@link #read} read last of this slot, or a part of it. */
+    boolean isUnreadable(long slot) {
+        return file.isUnreadable(slot * IndexRecord.LENGTH, (slot + 1) * IndexRecord.LENGTH);
+    }
+}

@@ -1,0 +1,404 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.LineFormat;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.MalformedLineException;
+import io.tenure.storage.entry.TaggedLines;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads one pair of files and judges every line by the rules of recovery (docs/internals/storage.md). Changes
+ * nothing.
+ *
+ * <p>A record proves something only if its checksum is right for the checksum stored before it and for the line it points
+ * to, or, of the lines before its own, if its neighbour agrees. So proofs are local: one damaged line or record takes away no
+ * proof but its own and its successor's, and what later records say of the damaged one counts.
+ *
+ * <p>A record can be missing or torn although its line was forced and acknowledged, because the ack path forces the text
+ * only. Such a line is kept, without its tags. A record that is whole and does not fit its line says that the line is not
+ * what was written. What the disk can't read proves nothing: a record there counts as lost.
+ */
+public final class SegmentScan {
+    /** What a scan tells as it goes. */
+    public interface Findings {
+        /** A good entry. */
+        void entry(long index, Entry entry, boolean recordLost) throws IOException;
+
+        /** Rot of one entry; unless this throws, the scan goes on with the next one that is proven good. */
+        void damage(long line, long index, String problem) throws IOException;
+
+        /** Entries that neither file has, though the next pair begins only after them; {@code line} is that of the first. */
+        default void gap(long line, long first, long last) throws IOException {
+            for (long index = first; index <= last; index++) {
+                damage(line + index - first, index, "the file ends before this line");
+            }
+        }
+
+        /** All of the pair was read. */
+        default void end(Result result) {}
+    }
+
+    /**
+     * How a scan ended.
+     *
+     * @param good the entries that are kept
+     * @param lastTerm term of the last of them
+     * @param firstLost first slot without a good record, {@code good.count()} if there is none
+     * @param provenBytes bytes of the entries up to the mark
+     * @param torn why the text was cut, null if it was not
+     * @param readable the entries before the end, if that is lost: nobody knows how many lines followed, and they may have been
+     *     acknowledged. Null if it is not
+     * @param isCutShort whether it is lost because the file ends too early, and not because the disk can't read it
+     * @param lastDamaged last damaged entry, 0 if none is
+     */
+    public record Result(
+            Segment good,
+            long lastTerm,
+            long firstLost,
+            long provenBytes,
+            String torn,
+            Segment readable,
+            boolean isCutShort,
+            long lastDamaged) {
+        /** Whether the log had more entries than can be told, perhaps. */
+        public boolean isEndLost() {
+            return readable != null;
+        }
+
+        public boolean isDamaged() {
+            return lastDamaged > 0;
+        }
+
+        /** Whether the last entry is damaged, so that what the next pair chains over is not known. */
+        public boolean endsDamaged() {
+            return isDamaged() && lastDamaged == good.lastIndex();
+        }
+    }
+
+    private final Segment start;
+    private final DiskFile text;
+    private final LineReader lines;
+    private final RecordReader records;
+    private final LineParser parser = new LineParser();
+    private final IndexRecord record = new IndexRecord();
+
+    private byte[] proofLine = new byte[1 << 12];
+    private long keyHash;
+    private boolean chainKnown = true;
+    private boolean nothingProven;
+    private long recordsForcedUpTo;
+    private long lastDamaged;
+
+    /**
+     * Prepares a scan.
+     *
+     * @param start where the pair starts; its counts are not looked at
+     */
+    public SegmentScan(Segment start, DiskFile text, DiskFile index) throws IOException {
+        this.start = start;
+        this.text = text;
+        this.lines = new LineReader(text);
+        this.records = new RecordReader(index);
+    }
+
+    /** The entry before the pair is damaged, so nothing tells what the first record must chain over. */
+    SegmentScan afterDamage() {
+        chainKnown = false;
+        return this;
+    }
+
+    /** Slots of the index file: the number of entries, if it is whole. */
+    long slots() {
+        return records.slots();
+    }
+
+    /**
+     * The largest mark that is proven, 0 if none is: a good record proves its own; of two in a row whose lines are gone or
+     * changed, but that go on from one another, each vouches for the other's, and the smaller one counts. What a record says of
+     * earlier lines was true when it was written, whether or not its own line ever reached the disk; a part of it that did not
+     * reads as zeros, which claim nothing. So no crash makes up a mark, and no single rotten record does.
+     */
+    long provenMark() throws IOException {
+        long textSize = text.size();
+        long proven = 0;
+        long base = start.baseOffset();
+        int previous = start.baseChecksum();
+        long markBefore = 0;
+        long endBefore = 0;
+        for (long slot = 0; records.read(slot, record); slot++) {
+            if (slot == 0 && record.length() > 0) {
+                // Were an older pair lost, the records here would still prove it.
+                base = record.offset();
+            }
+            boolean goesOn = slot > 0 && record.offset() == endBefore;
+            long claimed = claimedMark(start.firstIndex() + slot);
+            if (record.mark() > proven && isSealed(previous, record.offset() - base, textSize)) {
+                proven = record.mark();
+            } else if (goesOn) {
+                proven = Math.max(proven, Math.min(markBefore, claimed));
+            }
+            previous = record.checksum();
+            markBefore = claimed;
+            endBefore = record.offset() + record.length();
+        }
+        return proven;
+    }
+
+    /** Mark of {@link #record}, 0 if it can't be the record of this entry. */
+    private long claimedMark(long entryIndex) {
+        boolean canBe = record.length() > 0
+                && record.length() <= LineFormat.LINE_BYTES_MAX
+                && record.offset() >= start.baseOffset()
+                && record.mark() <= entryIndex;
+        return canBe ? record.mark() : 0;
+    }
+
+    /**
+     * Reads a rolled pair, which must hold at least the entries up to {@code last}. Both files were forced, so whatever is not as
+     * it should be is damage.
+     */
+    Result readRolled(long last, long termBefore, Findings findings) throws IOException {
+        recordsForcedUpTo = Long.MAX_VALUE;
+        return read(last, true, termBefore, findings);
+    }
+
+    /**
+     * Reads the current pair.
+     *
+     * @param mark index up to which the text was forced
+     * @param indexForced index up to which the records were forced, too
+     * @param termBefore term of the entry before the first
+     */
+    public Result readCurrent(long mark, long indexForced, long termBefore, Findings findings) throws IOException {
+        recordsForcedUpTo = indexForced;
+        return read(mark, false, termBefore, findings);
+    }
+
+    private Result read(long mark, boolean rolled, long termBefore, Findings findings) throws IOException {
+        Segment good = start.cutTo(0, 0, start.baseChecksum());
+        long term = termBefore;
+        long firstLost = Long.MAX_VALUE;
+        long provenBytes = 0;
+        boolean chained = chainKnown;
+        long markBefore = start.firstIndex() - 1;
+        String problem = null;
+        Segment readable = null;
+        boolean isEndLost = false;
+        boolean isCutShort = false;
+        LineReader.Found found = lines.next();
+        while (found != LineReader.Found.END) {
+            long slot = good.count();
+            long index = start.firstIndex() + slot;
+            boolean isUnreadable = isUnreadable(found);
+            boolean isLine = !isUnreadable && found == LineReader.Found.LINE;
+            readable = isLine ? null : readable != null ? readable : start.cutTo(slot, lines.position(), 0);
+            problem = isUnreadable
+                    ? "the disk can't read it"
+                    : found == LineReader.Found.BROKEN ? lines.problem() : parse(term);
+            Fit fit = problem == null ? fit(slot, index, chained, good.checksum(), markBefore) : Fit.CONTRADICTS;
+            problem = problem != null ? problem : problemOf(fit, index <= recordsForcedUpTo);
+            if (problem != null && index > mark && !rolled) {
+                isEndLost = isUnreadable;
+                break;
+            }
+            if (problem == null) {
+                term = parser.term();
+                findings.entry(index, entry(fit), fit == Fit.LOST);
+            } else {
+                damage(slot, problem, findings);
+                problem = null;
+                long proven = nextProven(slot + 1);
+                firstLost = Math.min(firstLost, slot);
+                if (proven > 0) {
+                    good = skipTo(proven, good, findings);
+                    markBefore = record.mark();
+                } else {
+                    boolean endIsTold = hasRecordThatTellsEnd(slot);
+                    isCutShort = !endIsTold && !isUnreadable && found == LineReader.Found.BROKEN && !rolled;
+                    isEndLost = isCutShort || (isUnreadable && !endIsTold);
+                    long end = isEndLost ? text.size() : endOfDamaged(endIsTold, found);
+                    good = start.cutTo(slot + 1, end, checksumOf(slot));
+                    lines.seek(good.textBytes());
+                }
+                chained = proven > 0;
+                found = lines.next();
+                continue;
+            }
+            chained = records.read(slot, record) && record.length() != 0 && !records.isUnreadable(slot);
+            if (fit == Fit.GOOD) {
+                markBefore = record.mark();
+            } else {
+                firstLost = Math.min(firstLost, slot);
+            }
+            good = good.grownBy(1, lines.length(), chained ? record.checksum() : 0);
+            provenBytes = index <= mark ? good.textBytes() : provenBytes;
+            found = lines.next();
+        }
+        if (!rolled && !isEndLost && good.lastIndex() < mark) {
+            isCutShort = true;
+            readable = good;
+        }
+        good = damageRest(rolled ? start.firstIndex() + slots() - 1 : mark, good, findings);
+        good = rolled ? tellGap(mark, good, findings) : good;
+        readable = isEndLost || isCutShort ? readable : null;
+        return new Result(
+                good, term, Math.min(firstLost, good.count()), provenBytes, problem, readable, isCutShort, lastDamaged);
+    }
+
+    /** Whether the disk did not give back all of what {@link #lines} came upon. */
+    private boolean isUnreadable(LineReader.Found found) throws IOException {
+        long end = found == LineReader.Found.LINE ? lines.position() + lines.length() : text.size();
+        return text.isUnreadable(lines.position(), end);
+    }
+
+    /** First slot from {@code slot} on whose line and record prove each other, 0 if there is none. */
+    private long nextProven(long slot) throws IOException {
+        long textSize = text.size();
+        for (long at = slot; !nothingProven && records.read(at - 1, record); at++) {
+            int previous = record.checksum();
+            if (records.read(at, record) && isSealed(previous, record.offset() - start.baseOffset(), textSize)) {
+                return at;
+            }
+        }
+        nothingProven = true;
+        return 0;
+    }
+
+    /** Whether {@link #record}, that of a damaged line, may be believed on where the line ends. */
+    private boolean hasRecordThatTellsEnd(long slot) throws IOException {
+        return records.read(slot, record)
+                && !records.isUnreadable(slot)
+                && record.offset() == start.baseOffset() + lines.position()
+                && record.length() > 0
+                && record.length() <= text.size() - lines.position();
+    }
+
+    /**
+     * Where a damaged entry ends though no record proves what follows: the last lines may be there without records, and had been
+     * acknowledged. A line that can be parsed ends where it ends; else its record tells, if that one can be believed.
+     */
+    private long endOfDamaged(boolean isToldByRecord, LineReader.Found found) throws IOException {
+        boolean isLine = found == LineReader.Found.LINE;
+        if (isToldByRecord && !(isLine && parse(EntryId.NONE.term()) == null)) {
+            return lines.position() + record.length();
+        }
+        return isLine ? lines.position() + lines.length() : text.size();
+    }
+
+    private int checksumOf(long slot) throws IOException {
+        return records.read(slot, record) ? record.checksum() : 0;
+    }
+
+    /** Goes on at a proven slot; what lies between is damaged. Leaves the record before it in {@link #record}. */
+    private Segment skipTo(long slot, Segment good, Findings findings) throws IOException {
+        for (long between = good.count() + 1; between < slot; between++) {
+            damage(between, "it is in the same corrupt range as the previous line", findings);
+        }
+        records.read(slot, record);
+        long position = record.offset() - start.baseOffset();
+        lines.seek(position);
+        records.read(slot - 1, record);
+        return start.cutTo(slot, position, record.checksum());
+    }
+
+    /** The text is over; what should have been there up to {@code last} is missing. */
+    private Segment damageRest(long last, Segment good, Findings findings) throws IOException {
+        Segment rest = good;
+        while (rest.lastIndex() < last) {
+            damage(rest.count(), "the file ends before this line", findings);
+            rest = rest.grownBy(1, 0, checksumOf(rest.count()));
+        }
+        return rest;
+    }
+
+    /** Both files are over, and the next pair begins only after {@code last}. */
+    private Segment tellGap(long last, Segment good, Findings findings) throws IOException {
+        if (good.lastIndex() >= last) {
+            return good;
+        }
+        findings.gap(good.count() + 1, good.lastIndex() + 1, last);
+        lastDamaged = last;
+        return good.cutTo(last - good.firstIndex() + 1, good.textBytes(), 0);
+    }
+
+    private void damage(long slot, String problem, Findings findings) throws IOException {
+        lastDamaged = start.firstIndex() + slot;
+        findings.damage(slot + 1, lastDamaged, problem);
+    }
+
+    private static String problemOf(Fit fit, boolean recordForced) {
+        return switch (fit) {
+            case GOOD -> null;
+            case LOST -> recordForced ? "its record in the index is missing" : null;
+            case CONTRADICTS -> "the line does not match its record in the index";
+        };
+    }
+
+    /** Whether a line and its record fit. */
+    private enum Fit {
+        GOOD,
+        /** There is no record, or only a part of one, or none that could be checked. */
+        LOST,
+        CONTRADICTS
+    }
+
+    /** Null if the line is good; leaves its {@link #keyHash} and, in {@link #parser}, the rest. */
+    private String parse(long termBefore) {
+        try {
+            parser.parse(lines.bytes(), lines.start(), lines.length());
+        } catch (MalformedLineException e) {
+            return e.getMessage();
+        }
+        keyHash = parser.kind() == Entry.Kind.WRITE ? parser.keyHash() : KeyHash.NONE;
+        return parser.term() < termBefore
+                ? "its term " + parser.term() + " is below the previous entry's term " + termBefore
+                : null;
+    }
+
+    /** The entry of the line parsed last, with the tags of {@link #record} if that is good, else without. */
+    private Entry entry(Fit fit) {
+        long session = fit == Fit.GOOD ? record.session() : Entry.NO_SESSION;
+        long number = fit == Fit.GOOD ? record.number() : 0;
+        return TaggedLines.one(parser.term(), keyHash, session, number, lines.bytes(), lines.start(), lines.length());
+    }
+
+    private Fit fit(long slot, long index, boolean chained, int previous, long markBefore) throws IOException {
+        if (!records.read(slot, record) || records.isUnreadable(slot)) {
+            return Fit.LOST;
+        }
+        boolean fits = record.offset() == start.baseOffset() + lines.position()
+                && record.length() == lines.length()
+                && record.keyHash() == keyHash
+                && record.mark() <= index;
+        if (fits && chained && record.isSealed(previous, lines.bytes(), lines.start())) {
+            return Fit.GOOD;
+        }
+        if (fits && !chained) {
+            return Fit.LOST;
+        }
+        boolean isWrite = parser.kind() == Entry.Kind.WRITE;
+        boolean sameLine = record.length() == lines.length();
+        boolean torn = record.length() == 0
+                || (sameLine && record.isTorn(previous, markBefore, lines.bytes(), lines.start(), isWrite, index));
+        return torn ? Fit.LOST : Fit.CONTRADICTS;
+    }
+
+    /** Whether {@link #record} is right for the line at {@code position}. */
+    private boolean isSealed(int previous, long position, long textSize) throws IOException {
+        int length = record.length();
+        if (length <= 0 || length > LineFormat.LINE_BYTES_MAX || position < 0 || position > textSize - length) {
+            return false;
+        }
+        if (proofLine.length < length) {
+            proofLine = new byte[length * 2];
+        }
+        text.readFully(position, ByteBuffer.wrap(proofLine, 0, length));
+        return record.isSealed(previous, proofLine, 0);
+    }
+}

@@ -1,0 +1,41 @@
+package io.tenure.storage.format;
+
+import io.tenure.storage.disk.Disk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * {@code members.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub verifies them, and the thread that writes
+ * them repairs them from memory, so a repair never overwrites a newer version.
+ */
+public record StateFiles(MembersFile members, FormatsFile formats, TimeFile time) {
+    /** The files in the data directory of node {@code self}. Nothing is read yet. */
+    public static StateFiles of(Disk disk, String folder, int self) {
+        return new StateFiles(
+                new MembersFile(disk, folder, self), new FormatsFile(disk, folder), new TimeFile(disk, folder));
+    }
+
+    /** Returns the path and the problem of each file that is corrupt, unreadable or missing. Any thread may call it. */
+    public List<String> verify() {
+        List<String> problems = new ArrayList<>();
+        for (ChecksummedFile file : files()) {
+            String problem = file.verify();
+            if (problem != null) {
+                problems.add(file.path() + ": " + problem);
+            }
+        }
+        return problems;
+    }
+
+    /** Repairs the files that {@link #verify} reported. Only the thread that writes them may call it. */
+    public void repair() throws IOException {
+        for (ChecksummedFile file : files()) {
+            file.repair();
+        }
+    }
+
+    private List<ChecksummedFile> files() {
+        return List.of(members.file(), formats.file(), time.file());
+    }
+}

@@ -1,0 +1,56 @@
+package io.tenure.storage.format;
+
+import java.io.IOException;
+
+/**
+ * A folder can't be used: damaged, of another node, or in use. For people: the message names file, line and the way out,
+ * and no entry in the folder was repaired or cut.
+ */
+public class StorageException extends RuntimeException {
+    /** Advice for damage that the node can't mend itself. Messages about damage that it may mend go without. */
+    public static final String WAY_OUT =
+            "To recover: restore an intact copy of the corrupt file. If there is none and all"
+                    + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
+                    + " node. It comes back empty, and votes only after it has caught up";
+
+    private static final long serialVersionUID = 1L;
+
+    /** Makes the error. */
+    public StorageException(String message) {
+        super(message);
+    }
+
+    private StorageException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** The folder is another node's. */
+    public static StorageException foreign(String folder, DirectoryIdentity owner, DirectoryIdentity identity) {
+        return new StorageException(folder + " belongs to " + owner.plain() + ", not to " + identity
+                + ". Correct nodeId and clusterId in the settings, or set dataDir to another directory");
+    }
+
+    /** The disk refused. */
+    public static StorageException unusable(String folder, IOException cause) {
+        return new StorageException("Can't use " + folder + ": " + describe(cause), cause);
+    }
+
+    /** What an error says, for people. Errors of files say only the file's name, so their kind is put before it. */
+    public static String describe(IOException error) {
+        boolean plain = error.getClass() == IOException.class;
+        return plain ? error.getMessage() : error.getClass().getSimpleName() + ": " + error.getMessage();
+    }
+
+    /** Closes what is not null because of {@code cause}. */
+    public static void closeAfter(Exception cause, AutoCloseable... resources) {
+        for (AutoCloseable resource : resources) {
+            try {
+                if (resource != null) {
+                    resource.close();
+                }
+            } catch (Exception e) {
+                cause.addSuppressed(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.TimeReading;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFullException;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code time.txt}: cluster time, as in {@code time 81234 term 3}. Too low a time makes keys expire late, too high a one early; so in
+ * doubt there is no file. One thread at a time.
+ */
+public final class TimeFile {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TimeFile.class);
+    private static final Pattern LINE = Pattern.compile("time (\\d{1,16}) term (-1|\\d{1,18})\n");
+
+    /** More than a change of leader or a restart costs. */
+    private static final long LOST_MILLIS_MIN = 10_000;
+
+    private final ChecksummedFile file;
+    private TimeReading noted = TimeReading.ZERO;
+
+    /** Of that folder; nothing is read yet. */
+    public TimeFile(Disk disk, String folder) {
+        file = new ChecksummedFile(disk, folder, LogDirectory.TIME);
+    }
+
+    /**
+     * What it says; {@code otherwise} if it is missing, or damaged: then it is deleted.
+     *
+     * @throws StorageException if the disk fails
+     */
+    public TimeReading read(TimeReading otherwise) {
+        noted = otherwise;
+        try {
+            if (file.disk().exists(file.path())) {
+                Matcher line = LINE.matcher(Objects.requireNonNullElse(file.read(), ""));
+                if (line.matches()) {
+                    noted = TimeReading.of(Long.parseLong(line.group(2)), Long.parseLong(line.group(1)));
+                } else {
+                    LOGGER.warn(
+                            "Corrupt data: {}. Keys will expire late unless a peer knows the"
+                                    + " cluster time. Check the disk, which may be failing",
+                            file.path());
+                    delete();
+                }
+            }
+        } catch (IOException e) {
+            throw StorageException.unusable(file.folder(), e);
+        }
+        return noted;
+    }
+
+    /** The file says no more than this. */
+    public TimeReading noted() {
+        return noted;
+    }
+
+    /** Replaces it, durably. On a full disk a lower time stays, and a higher one goes. */
+    public void write(TimeReading time) throws IOException {
+        if (noted.millis() - time.millis() >= LOST_MILLIS_MIN) {
+            LOGGER.warn(
+                    "cluster time goes back by {} ms, because the leader has lost it; keys will expire that much later",
+                    noted.millis() - time.millis());
+        }
+        try {
+            file.write("time " + time.millis() + " term " + time.term() + '\n');
+        } catch (DiskFullException e) {
+            if (time.millis() < noted.millis()) {
+                delete();
+            }
+        }
+        noted = time;
+    }
+
+    /** Durably, if it is there. */
+    public void delete() throws IOException {
+        file.delete();
+    }
+
+    ChecksummedFile file() {
+        return file;
+    }
+}

@@ -1,0 +1,209 @@
+package io.tenure.storage.repair;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.DirectoryScan;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.LogStart;
+import io.tenure.storage.format.Metadata;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.Segment;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * All that is wrong with a node's folder, as far as it can be told: without metadata nothing of the log, with an
+ * installation under way nothing but the snapshot.
+ */
+final class CorruptDirectory {
+    final Disk disk;
+    final LogDirectory folder;
+    private final DirectoryScan walk;
+    private final long lastKnown;
+
+    /** The newer good copy; null if both are bad, or nothing was ever written. */
+    Metadata metadata;
+
+    /** Whether both copies are bad or missing although the folder was used; {@link #metadata} then stands nowhere yet. */
+    final boolean metadataLost;
+
+    /** What the snapshot says of itself; null if there is none, or it is damaged. */
+    SnapshotHeader snapshot;
+
+    String snapshotProblem;
+
+    /** In the order of the log; the last is the current one. Empty if the log counts for nothing. */
+    final List<CorruptSegment> pairs = new ArrayList<>();
+
+    /**
+     * Reads the folder, in which nothing is left half done.
+     *
+     * @param metadata null if no copy is good; then only the snapshot is read
+     * @param metadataLost whether there were any
+     * @param lastKnown last entry that the log is known to have had; 0 if only the files tell
+     */
+    CorruptDirectory(Disk disk, LogDirectory folder, Metadata metadata, boolean metadataLost, long lastKnown)
+            throws IOException {
+        this.disk = disk;
+        this.folder = folder;
+        this.walk = new DirectoryScan(disk, folder);
+        this.lastKnown = lastKnown;
+        this.metadataLost = metadataLost;
+        try {
+            snapshot = walk.readSnapshot(metadata == null ? null : metadata.install(), new SnapshotReader.Ignoring());
+        } catch (CorruptSnapshotException e) {
+            snapshotProblem = e.getMessage();
+        }
+        if (metadata != null) {
+            readLog(metadata);
+        }
+    }
+
+    /** Reads the log, too, by these metadata; they may stand nowhere yet, in the place of what is lost. */
+    void readLog(Metadata found) throws IOException {
+        metadata = found;
+        walk.readLog(metadata, Math.max(committed(), lastKnown), pair -> {
+            pairs.add(new CorruptSegment(disk, pair));
+            return pairs.get(pairs.size() - 1);
+        });
+        if (metadataLost) {
+            long inLog =
+                    pairs.stream().mapToLong(pair -> pair.switchIndex).max().orElse(0);
+            metadata = metadata.withSwitchAt(Math.max(inLog, snapshot == null ? 0 : snapshot.switchIndex()));
+        }
+        if (snapshotProblem == null && snapshotNeeded() > 0 && snapshot == null) {
+            snapshotProblem =
+                    folder.snapshot() + ": the file is missing; the log begins after entry " + snapshotNeeded();
+        }
+    }
+
+    /** What is wrong, for people; a line each. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (metadataLost) {
+            problems.add(folder.path() + '/' + MetadataFiles.NAME + ": no intact copy is left");
+        }
+        if (snapshotProblem != null) {
+            problems.add(snapshotProblem);
+        }
+        pairs.forEach(pair -> problems.addAll(pair.problems));
+        return problems;
+    }
+
+    /** The pair in which this entry is damaged, null if there is none. */
+    CorruptSegment damagedPair(long index) {
+        for (CorruptSegment pair : pairs) {
+            if (pair.damage.contains(index)) {
+                return pair;
+            }
+        }
+        return null;
+    }
+
+    /** The pair that follows, null after the last. */
+    CorruptSegment after(CorruptSegment pair) {
+        int next = pairs.indexOf(pair) + 1;
+        return next < pairs.size() ? pairs.get(next) : null;
+    }
+
+    /** Lowest index that a snapshot must reach, 0 if none is needed. */
+    long snapshotNeeded() {
+        if (metadata == null) {
+            return 0;
+        }
+        long needed = metadata.snapshotNeeded();
+        boolean isThere = snapshot != null && snapshot.last().index() >= needed;
+        return isThere ? 0 : snapshotProblem != null ? Math.max(1, needed) : needed;
+    }
+
+    /** What is lacking, as {@link Repair#needs} says, if these entries are replaced. */
+    List<MissingData> needs(EntryRanges replaced) {
+        List<MissingData> found = new ArrayList<>();
+        if (snapshotNeeded() > 0) {
+            found.add(new MissingData.Snapshot(snapshotNeeded()));
+        }
+        long first = 0;
+        long last = 0;
+        for (CorruptSegment pair : pairs) {
+            long next = nextLacking(pair, 0, replaced);
+            while (next < Long.MAX_VALUE) {
+                long end = Math.min(pair.damage.nextGap(next), replaced.next(next));
+                if (first > 0 && next != last + 1) {
+                    found.add(new MissingData.Entries(first, last));
+                    first = 0;
+                }
+                first = first > 0 ? first : next;
+                last = end - 1;
+                next = nextLacking(pair, end, replaced);
+            }
+        }
+        if (first > 0) {
+            found.add(new MissingData.Entries(first, last));
+        }
+        return found;
+    }
+
+    private static long nextLacking(CorruptSegment pair, long from, EntryRanges replaced) {
+        long next = pair.damage.next(from);
+        while (next < Long.MAX_VALUE && replaced.contains(next)) {
+            next = pair.damage.next(replaced.nextGap(next));
+        }
+        return next;
+    }
+
+    /** Entries up to here are known to be committed. */
+    long committed() {
+        long noted = metadata == null ? 0 : metadata.committed();
+        return Math.max(noted, snapshot == null ? 0 : snapshot.last().index());
+    }
+
+    /** The current pair, if nobody knows how many entries it had; null otherwise. */
+    CorruptSegment pairWithLostEnd() {
+        CorruptSegment current = pairs.isEmpty() ? null : pairs.get(pairs.size() - 1);
+        boolean isKnown = lastKnown > 0 && current != null && current.result.isCutShort();
+        return current != null && current.result.isEndLost() && !isKnown ? current : null;
+    }
+
+    /** Last entry of the log, as far as it can be told; damaged ones count. 0 if the log counts for nothing. */
+    long lastIndex() {
+        return pairs.isEmpty() ? 0 : pairs.get(pairs.size() - 1).end();
+    }
+
+    /**
+     * Where the log would begin without its older files, up to the last damaged one of which the snapshot holds everything; null if there
+     * is none, or if that can't be told.
+     */
+    LogStart startAfterCoveredDamage() throws IOException {
+        CorruptSegment covered = null;
+        for (CorruptSegment pair : pairs) {
+            boolean isCovered = pair.rolled
+                    && snapshot != null
+                    && pair.end() <= snapshot.last().index();
+            covered = isCovered && !pair.damage.isEmpty() ? pair : covered;
+        }
+        if (covered == null || covered.result.endsDamaged()) {
+            return null;
+        }
+        Segment whole = covered.whole();
+        EntryId last = new EntryId(whole.lastIndex(), covered.termAt(whole.lastIndex()));
+        return new LogStart(last, whole.endOffset(), whole.checksum());
+    }
+
+    boolean isLogDamaged() {
+        return pairs.stream().anyMatch(pair -> !pair.damage.isEmpty());
+    }
+
+    /** Term of an entry; {@link EntryId#NONE}'s if it is damaged or not there. */
+    long termAt(long index) throws IOException {
+        for (CorruptSegment pair : pairs) {
+            if (pair.holds(index)) {
+                return pair.termAt(index);
+            }
+        }
+        return EntryId.NONE.term();
+    }
+}

@@ -1,0 +1,92 @@
+package io.tenure.storage.repair;
+
+import io.tenure.cluster.RepairMessage;
+import java.util.List;
+
+/**
+ * Whether a node that repairs itself may hope for what it lacks. There is none once <em>every</em> other member has said that
+ * it can't give it, no snapshot that would do is there or can be made, and those whose own copy is not damaged are too few to go
+ * on without this node: what nobody has nobody can commit again, either. A peer that can't be reached is hope.
+ *
+ * @param need what is wanted
+ * @param lowestSnapshotIndex what a snapshot must reach to be of help
+ * @param peers all other members
+ */
+record RepairOutlook(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers) {
+    /** Whether waiting is in vain. */
+    boolean isHopeless() {
+        int fit = 0;
+        for (RepairPeer peer : peers) {
+            RepairMessage.Reply refusal = peer.refusal();
+            if (refusal == null || (!(need instanceof MissingData.Majority) && canSendSnapshot(refusal))) {
+                return false;
+            }
+            fit += refusal.copy().damaged() && refusal.copy().repairing() ? 0 : 1;
+        }
+        int majority = (peers.size() + 1) / 2 + 1;
+        return fit < majority;
+    }
+
+    /** It has one that would do, or makes one, as it knows what is to be in it. */
+    private boolean canSendSnapshot(RepairMessage.Reply reply) {
+        boolean canMake = !reply.copy().repairing() && reply.commitIndex() >= lowestSnapshotIndex;
+        return canMake || reply.copy().snapshotIndex() >= lowestSnapshotIndex;
+    }
+
+    /** What every peer has said, for people. */
+    String answers() {
+        StringBuilder text = new StringBuilder();
+        for (RepairPeer peer : peers) {
+            text.append(text.isEmpty() ? "" : "; ")
+                    .append("node ")
+                    .append(peer.id)
+                    .append(": ")
+                    .append(answer(peer));
+        }
+        return text.toString();
+    }
+
+    private String answer(RepairPeer peer) {
+        RepairMessage.Reply refusal = peer.refusal();
+        if (refusal == null) {
+            return peer.unanswered() > 0 ? "no response yet" : "has not been asked yet";
+        } else if (refusal.copy().damaged() && refusal.copy().repairing()) {
+            return "its copy is corrupt too";
+        } else if (need instanceof MissingData.Majority) {
+            return refusal.copy().repairing()
+                    ? "is repairing its own files"
+                    : refusal.copy().damaged() ? "has not rejoined yet" : "is healthy";
+        } else if (!(need instanceof MissingData.Entries entries)) {
+            return "has no snapshot that is recent enough";
+        } else if (!peer.lacksEntries()) {
+            return "has an entry at that index, but it can't be verified as the same entry";
+        } else {
+            return refusal.copy().snapshotIndex() >= entries.firstIndex()
+                    ? "has only a snapshot, up to entry " + refusal.copy().snapshotIndex()
+                            + ", and this node's log continues to entry " + lowestSnapshotIndex
+                    : "its log ends before that entry";
+        }
+    }
+
+    /** Why waiting is in vain, for people. */
+    String reason() {
+        return need instanceof MissingData.Majority
+                ? "The lost data may include acknowledged writes, and too few intact members are left to restore them: "
+                        + answers()
+                : "No member can provide " + wanted() + ": " + answers();
+    }
+
+    /** What is wanted, for people. */
+    String wanted() {
+        if (need instanceof MissingData.Majority) {
+            return "a majority of other members with intact files, because this"
+                    + " node can't determine which writes it had acknowledged";
+        }
+        if (need instanceof MissingData.Entries entries) {
+            return entries.firstIndex() == entries.lastIndex()
+                    ? "entry " + entries.firstIndex()
+                    : "entries " + entries.firstIndex() + " to " + entries.lastIndex();
+        }
+        return "a snapshot that reaches entry " + lowestSnapshotIndex;
+    }
+}

@@ -1,0 +1,118 @@
+package io.tenure.storage.repair;
+
+import io.tenure.raft.Entry;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.RecordReader;
+import io.tenure.storage.format.Segment;
+import io.tenure.storage.format.SegmentScan;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Writes a pair of log files anew, with replacements in the place of damaged entries and a chain of checksums without a
+ * gap. Both files then wait, forced, for {@link LogDirectory#commitRewrite}: pairs that follow may have to go on from another
+ * checksum, so that none may be there without the others.
+ */
+final class SegmentRewrite implements SegmentScan.Findings {
+    private static final int TEXT_BYTES = 1 << 20;
+
+    private final Disk disk;
+    private final LogDirectory folder;
+    private final CorruptSegment pair;
+    private final Replacements replacements;
+    private final IndexRecord record = new IndexRecord();
+    private final IndexRecord old = new IndexRecord();
+    private final ByteBuffer records = ByteBuffer.allocate(1024 * IndexRecord.LENGTH);
+
+    private ByteBuffer lines = ByteBuffer.allocate(TEXT_BYTES);
+    private RecordReader oldRecords;
+    private DiskFile text;
+    private DiskFile index;
+    private Segment written;
+    private long textAt;
+    private long indexAt;
+    private long mark;
+
+    /** Prepares to write {@code pair} as it follows {@code start}. */
+    SegmentRewrite(Disk disk, LogDirectory folder, CorruptSegment pair, Segment start, Replacements replacements) {
+        this.disk = disk;
+        this.folder = folder;
+        this.pair = pair;
+        this.replacements = replacements;
+        this.written = start;
+        this.mark = start.firstIndex() - 1;
+    }
+
+    /** Returns what will be there. */
+    Segment run(long termBefore) throws IOException {
+        try (DiskFile source = disk.openIfThere(pair.index);
+                DiskFile newText = folder.newRewritten(pair.text);
+                DiskFile newIndex = folder.newRewritten(pair.index)) {
+            oldRecords = new RecordReader(source);
+            text = newText;
+            index = newIndex;
+            long last = pair.readAgain(this, termBefore).good().lastIndex();
+            if (last != pair.whole().lastIndex()) {
+                throw new IOException(pair.text + " ends with entry " + last + " now, and ended with entry "
+                        + pair.whole().lastIndex() + " before");
+            }
+            flushText();
+            flushIndex();
+            text.force();
+            index.force();
+        }
+        return written;
+    }
+
+    @Override
+    public void entry(long entryIndex, Entry entry, boolean recordLost) throws IOException {
+        if (!recordLost && oldRecords.read(entryIndex - pair.start.firstIndex(), old)) {
+            mark = old.mark();
+        }
+        append(entry);
+    }
+
+    @Override
+    public void damage(long line, long entryIndex, String problem) throws IOException {
+        Replacement replacement = replacements.get(entryIndex);
+        if (replacement == null) {
+            throw new IOException(problem + ": found during the repair");
+        }
+        mark = replacement.mark();
+        append(replacement.entry());
+    }
+
+    private void append(Entry entry) throws IOException {
+        if (lines.remaining() < entry.length()) {
+            flushText();
+            if (lines.capacity() < entry.length()) {
+                lines = ByteBuffer.allocate(entry.length());
+            }
+        }
+        if (!records.hasRemaining()) {
+            flushIndex();
+        }
+        record.set(written.endOffset(), entry.length(), entry.session(), entry.number(), entry.keyHash(), mark);
+        int checksum = record.seal(written.checksum(), entry.bytes(), entry.offset());
+        record.writeTo(records);
+        lines.put(entry.bytes(), entry.offset(), entry.length());
+        written = written.grownBy(1, entry.length(), checksum);
+    }
+
+    private void flushText() throws IOException {
+        int bytes = lines.position();
+        text.write(textAt, lines.flip());
+        textAt += bytes;
+        lines.clear();
+    }
+
+    private void flushIndex() throws IOException {
+        int bytes = records.position();
+        index.write(indexAt, records.flip());
+        indexAt += bytes;
+        records.clear();
+    }
+}

@@ -1,0 +1,37 @@
+package io.tenure.storage.snapshot;
+
+import io.tenure.model.Receipt;
+
+/** A receipt as it follows the index of its request in a snapshot: {@code 17:n5}, {@code 18:l120}, {@code 19:u}, {@code 20:f}. */
+final class ReceiptText {
+    static final char START = ':';
+
+    private ReceiptText() {}
+
+    static String of(Receipt receipt) {
+        return switch (receipt.kind()) {
+            case CHANGED -> "";
+            case NUMBER -> ":n" + receipt.amount();
+            case LENGTH -> ":l" + receipt.amount();
+            case UNCHANGED -> ":u";
+            case FAILED -> ":f";
+        };
+    }
+
+    /** The receipt that is written so; null if none is. */
+    static Receipt parse(String text) {
+        long amount;
+        try {
+            amount = text.length() > 2 ? Long.parseLong(text.substring(2)) : 0;
+        } catch (NumberFormatException e) {
+            return null;
+        }
+        for (Receipt.Kind kind : Receipt.Kind.values()) {
+            Receipt receipt = new Receipt(kind, amount);
+            if (of(receipt).equals(text)) {
+                return receipt;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,147 @@
+package io.tenure.storage.snapshot;
+
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.LineFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+
+/**
+ * Verifies the parts of a snapshot file by their checksums, a step ahead of who sends it to a peer; what the lines say is the
+ * receiver's to judge. It may begin anywhere: what is before the first line that closes a part is then left to the receiver, too.
+ * Confined to one thread.
+ */
+public final class SnapshotParts {
+    private static final int READ_BYTES = 64 << 10;
+
+    /** Longer than the line that closes a part, and than the last one. */
+    private static final int LINE_START_BYTES = 64;
+
+    private static final byte[] SET = SnapshotWriter.SET.getBytes(StandardCharsets.US_ASCII);
+
+    private final DiskFile file;
+    private final String path;
+    private final long totalBytes;
+    private final CRC32C part = new CRC32C();
+    private final CRC32C whole = new CRC32C();
+    private final ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
+    private final byte[] lineStart = new byte[LINE_START_BYTES];
+
+    private long verifiedBytes;
+    private long at;
+    private final boolean isWhole;
+    private long lines;
+    private long values;
+
+    /** Checksums of the part and the whole up to the line that is read. */
+    private long partBefore;
+
+    private long wholeBefore;
+    private int lineBytes;
+    private boolean isSynchronous;
+    private boolean isEnded;
+
+    /**
+     * Prepares to verify what comes from {@code from} on.
+     *
+     * @param file stays open, and is not closed here
+     */
+    public SnapshotParts(DiskFile file, String path, long totalBytes, long from) {
+        this.file = file;
+        this.path = path;
+        this.totalBytes = totalBytes;
+        this.at = from;
+        this.verifiedBytes = from;
+        this.isWhole = from == 0;
+        this.isSynchronous = isWhole;
+    }
+
+    /** Up to here it is verified, or was skipped. */
+    public long verifiedBytes() {
+        return verifiedBytes;
+    }
+
+    /**
+     * Reads on until all before {@code end} is verified; at most a part further than that.
+     *
+     * @throws CorruptSnapshotException if it is not what was written
+     */
+    public void verifyTo(long end) throws IOException {
+        while (verifiedBytes < end) {
+            if (at == totalBytes) {
+                boolean beganInLastLine = !isWhole && lines == 1 && lineBytes == 0;
+                if (!isEnded && !beganInLastLine) {
+                    throw damaged("the end line is missing");
+                }
+                verifiedBytes = totalBytes;
+                return;
+            }
+            int count = (int) Math.min(READ_BYTES, totalBytes - at);
+            file.readFully(at, buffer.clear().limit(count));
+            take(buffer.array(), count);
+        }
+    }
+
+    private void take(byte[] bytes, int count) {
+        int from = 0;
+        while (from < count) {
+            int lineFeed = LineFormat.endOfLine(bytes, from, count);
+            int to = Math.min(lineFeed + 1, count);
+            int kept = Math.min(to - from, LINE_START_BYTES - lineBytes);
+            System.arraycopy(bytes, from, lineStart, lineBytes, kept);
+            lineBytes += kept;
+            update(bytes, from, to);
+            if (lineFeed < count) {
+                endLine(at + to);
+            }
+            from = to;
+        }
+        at += count;
+    }
+
+    private void update(byte[] bytes, int from, int to) {
+        part.update(bytes, from, to - from);
+        whole.update(bytes, from, to - from);
+    }
+
+    /** A line ends before {@code end}. */
+    private void endLine(long end) {
+        lines++;
+        boolean isValue = lineBytes > SET.length && Arrays.equals(lineStart, 0, SET.length, SET, 0, SET.length);
+        String text = isValue ? "" : new String(lineStart, 0, lineBytes, StandardCharsets.ISO_8859_1);
+        lineBytes = 0;
+        if (isEnded) {
+            throw damaged("there is data after the end line");
+        }
+        if (!isWhole && lines == 1) {
+            return; // Only the rest of a line, perhaps: whatever it looks like, it says nothing.
+        }
+        if (text.startsWith(SnapshotWriter.PART)) {
+            if (isSynchronous && !text.equals(SnapshotWriter.PART + hex(partBefore) + '\n')) {
+                throw damaged("the checksum of the preceding lines is wrong");
+            }
+            isSynchronous = true;
+            part.reset();
+            verifiedBytes = end;
+        } else if (text.startsWith(SnapshotWriter.END)) {
+            isEnded = true;
+            if (isWhole && !text.equals(SnapshotWriter.END + values + ' ' + hex(wholeBefore) + '\n')) {
+                throw damaged("the checksum of the whole file, or the number of values, is wrong");
+            }
+        }
+        values += isValue ? 1 : 0;
+        partBefore = part.getValue();
+        wholeBefore = whole.getValue();
+    }
+
+    private static String hex(long checksum) {
+        return HexFormat.of().toHexDigits((int) checksum);
+    }
+
+    private CorruptSnapshotException damaged(String problem) {
+        return new CorruptSnapshotException(path, isWhole ? lines : 0, problem);
+    }
+}

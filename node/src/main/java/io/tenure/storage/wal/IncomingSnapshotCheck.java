@@ -1,0 +1,60 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.ReceivedSnapshot;
+import io.tenure.model.SessionRecord;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Verifies a peer's snapshot while it arrives. To read all of it after the last piece would keep the log stage from votes and
+ * promises for seconds. Damage is no rot of this disk: the bytes came like that. Confined to one thread.
+ */
+final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements AutoCloseable {
+    /** Less hardly holds a whole part. */
+    private static final int STEP_BYTES = 64 << 10;
+
+    private final SnapshotReader reader;
+    private final List<SessionRecord> sessions = new ArrayList<>();
+    private long readBytes;
+    private boolean isDamaged;
+
+    IncomingSnapshotCheck(Disk disk, String path) {
+        reader = new SnapshotReader(disk, path);
+    }
+
+    /** The file has so many bytes, and more are to come. */
+    void onGrown(long bytes) throws IOException {
+        if (isDamaged || bytes - readBytes < STEP_BYTES) {
+            return;
+        }
+        readBytes = bytes;
+        try {
+            reader.readArrived(this);
+        } catch (CorruptSnapshotException e) {
+            isDamaged = true;
+        }
+    }
+
+    /** Reads the rest of the complete file; returns what it holds besides values, null if it is not good. */
+    ReceivedSnapshot finish() throws IOException {
+        try {
+            return isDamaged ? null : new ReceivedSnapshot(reader.read(this), sessions, reader.bytes());
+        } catch (CorruptSnapshotException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public void session(SessionRecord session) {
+        sessions.add(session);
+    }
+
+    @Override
+    public void close() throws IOException {
+        reader.close();
+    }
+}

@@ -1,0 +1,259 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.DirectoryScan;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.LogStart;
+import io.tenure.storage.format.Metadata;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.SegmentFiles;
+import io.tenure.storage.format.SegmentScan;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads everything in a node's folder, by the same rules as recovery, and changes nothing. Meant for a node that is
+ * stopped; of one that runs, the last lines may look torn.
+ */
+public final class JournalCheck {
+    /** Damage beyond this many problems is not listed. */
+    private static final int PROBLEMS_MAX = 100;
+
+    private final Disk disk;
+    private final LogDirectory folder;
+    private final DirectoryScan walk;
+    private final List<Problem> problems = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    private long entries;
+    private long terms;
+    private long lastTerm;
+    private long textBytes;
+    private long tagsLost;
+    private long mark;
+
+    /**
+     * Something that is not as it was written.
+     *
+     * @param line counted from 1, 0 if it is about the file as a whole
+     * @param isMendedAtStart whether the next start mends it from what is left in the folder; recovery stops at all else
+     */
+    public record Problem(String file, long line, String text, boolean isMendedAtStart) {
+        @Override
+        public String toString() {
+            return line > 0 ? file + ", line " + line + ": " + text : file + ": " + text;
+        }
+    }
+
+    /**
+     * What a check found.
+     *
+     * @param entries good entries
+     * @param terms number of different terms among them
+     * @param textBytes bytes of their lines
+     * @param mark index up to which entries are proven to have been forced
+     * @param problems damage; the first hundred
+     * @param notes what is worth knowing and no damage, such as a torn end
+     */
+    public record Report(
+            long entries, long terms, long textBytes, long mark, List<Problem> problems, List<String> notes) {
+        /** Whether anything is not as it was written. */
+        public boolean isDamaged() {
+            return !problems.isEmpty();
+        }
+
+        /** Whether a node can't start from this folder before peers have mended it. */
+        public boolean needsRepair() {
+            return problems.stream().anyMatch(problem -> !problem.isMendedAtStart());
+        }
+    }
+
+    private JournalCheck(Disk disk, String path) {
+        this.disk = disk;
+        this.folder = new LogDirectory(disk, path);
+        this.walk = new DirectoryScan(disk, folder);
+    }
+
+    /**
+     * Checks a folder.
+     *
+     * @throws StorageException if it is not there or can't be read
+     */
+    public static Report check(Disk disk, String folder) {
+        try {
+            if (!disk.exists(folder)) {
+                throw new StorageException(folder + " does not exist");
+            }
+            refuseParent(folder, disk.list(folder));
+            return new JournalCheck(disk, folder).check();
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    /** The setting {@code dataDir} names the parent, which is easily taken for the data directory and would look corrupt. */
+    private static void refuseParent(String folder, List<String> names) {
+        List<String> children = names.stream()
+                .filter(name -> name.matches("logs_node_\\d+"))
+                .sorted()
+                .toList();
+        if (!children.isEmpty() && !names.contains("logs.txt")) {
+            throw new StorageException(folder + " is not a node's data directory, but contains one. Use " + folder + "/"
+                    + children.get(0));
+        }
+    }
+
+    private Report check() throws IOException {
+        Metadata metadata = checkMetadata();
+        mark = Math.max(metadata.committed(), checkSnapshot(metadata));
+        if (metadata.install() == null) {
+            for (long firstIndex : folder.rolled()) {
+                if (firstIndex <= metadata.logStart().base().index()) {
+                    notes.add(
+                            folder.rolledText(firstIndex) + ": left over from a compaction; the next start deletes it");
+                }
+            }
+        }
+        lastTerm = metadata.logStart().base().term();
+        walk.readLog(metadata, mark, pair -> {
+            if (pair.missing() != null) {
+                problem(pair.missing(), 0, "it is missing");
+                return null; // Nothing tells what follows.
+            }
+            return new CountingEntries(pair);
+        });
+        for (String note : walk.damagedNotes()) {
+            problems.add(new Problem(note, 0, "its checksum is wrong. The node can start without it", true));
+        }
+        if (tagsLost > 0) {
+            notes.add(tagsLost + " writes lost their request IDs in a power failure");
+        }
+        return new Report(entries, terms, textBytes, mark, List.copyOf(problems), List.copyOf(notes));
+    }
+
+    /** Returns the newer copy; if none is left, what can be told without. */
+    private Metadata checkMetadata() throws IOException {
+        MetadataFiles files = new MetadataFiles(disk, folder.path());
+        String invalid = files.problemsOfBoth();
+        Metadata metadata = null;
+        try {
+            metadata = files.read();
+            if (metadata == null) {
+                problem(folder.path() + '/' + MetadataFiles.NAME, 0, "it is missing, and so is its copy");
+            }
+        } catch (StorageException e) {
+            problem(folder.path() + '/' + MetadataFiles.NAME, 0, "no valid copy is left: " + invalid);
+        }
+        if (metadata == null) {
+            return Metadata.first(null, 0).withLogStart(firstLeft());
+        }
+        if (!invalid.isEmpty()) {
+            problems.add(new Problem(
+                    folder.path(), 0, invalid + ". The other copy is intact; the next start replaces this one", true));
+        }
+        notes.add(metadata.identity() + ", boot " + metadata.bootCount() + ", term "
+                + metadata.hardState().term() + ", committed " + metadata.committed());
+        return metadata;
+    }
+
+    /** Without metadata: the log begins with the first pair that is there; what it chains over is not known. */
+    private LogStart firstLeft() throws IOException {
+        List<Long> rolled = folder.rolled();
+        return rolled.isEmpty() || rolled.get(0) == 1
+                ? LogStart.FIRST
+                : new LogStart(new EntryId(rolled.get(0) - 1, 0), 0, 0);
+    }
+
+    /** Returns the last entry that the snapshot includes. */
+    private long checkSnapshot(Metadata metadata) throws IOException {
+        String file = folder.snapshotOf(metadata.install());
+        CountingValues values = new CountingValues();
+        long last = 0;
+        try {
+            SnapshotHeader header = walk.readSnapshot(metadata.install(), values);
+            if (header != null) {
+                last = header.last().index();
+                notes.add(file + ": " + values.count + " keys, up to entry " + last + " of term "
+                        + header.last().term());
+            }
+        } catch (CorruptSnapshotException e) {
+            problem(file, e.line(), e.problem());
+            return metadata.snapshotNeeded();
+        }
+        if (last < metadata.snapshotNeeded()) {
+            problem(
+                    file,
+                    0,
+                    (last == 0 ? "it is missing" : "it ends at entry " + last) + ", though the log begins after entry "
+                            + metadata.snapshotNeeded());
+        }
+        return last;
+    }
+
+    private void problem(String file, long line, String text) {
+        if (problems.size() < PROBLEMS_MAX) {
+            problems.add(new Problem(file, line, text, false));
+        }
+    }
+
+    private static final class CountingValues extends SnapshotReader.Ignoring {
+        private long count;
+
+        @Override
+        public void value(byte[] keyValue) {
+            count++;
+        }
+    }
+
+    private final class CountingEntries implements SegmentScan.Findings {
+        private final SegmentFiles pair;
+
+        CountingEntries(SegmentFiles pair) {
+            this.pair = pair;
+        }
+
+        @Override
+        public void entry(long index, Entry entry, boolean recordLost) {
+            entries++;
+            textBytes += entry.length();
+            terms += entry.term() != lastTerm ? 1 : 0;
+            tagsLost += entry.kind() == Entry.Kind.WRITE && recordLost ? 1 : 0;
+            lastTerm = entry.term();
+        }
+
+        @Override
+        public void damage(long line, long index, String problem) {
+            problem(pair.text(), line, problem + " (entry " + index + ")");
+        }
+
+        @Override
+        public void gap(long line, long first, long last) {
+            problem(
+                    folder.rolledText(last + 1),
+                    0,
+                    "it starts after entry " + (first - 1) + ", and the log segments before it are missing");
+        }
+
+        @Override
+        public void end(SegmentScan.Result result) {
+            mark = Math.max(mark, pair.isRolled() ? result.good().lastIndex() : pair.last());
+            if (pair.isRolled() || result.torn() == null) {
+                return;
+            }
+            long line = result.good().count() + 1;
+            if (result.isEndLost()) {
+                problem(pair.text(), line, result.torn() + ", and the rest of the file is lost");
+            } else {
+                notes.add(pair.text() + ", line " + line + ": " + result.torn()
+                        + ". This is a torn write with no record of an fsync; the next start truncates it");
+            }
+        }
+    }
+}

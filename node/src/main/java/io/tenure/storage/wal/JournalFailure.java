@@ -1,0 +1,22 @@
+package io.tenure.storage.wal;
+
+import io.tenure.storage.format.StorageException;
+import java.io.IOException;
+
+/**
+ * The disk failed while the node ran. Final: what is on disk is unknown, so nothing is retried and the node stops. A
+ * restart finds out what survived.
+ */
+public final class JournalFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** Makes the error. */
+    public JournalFailure(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Of what could not be done in a folder. */
+    public static JournalFailure of(String what, String folder, IOException cause) {
+        return new JournalFailure("Can't " + what + " in " + folder + ": " + StorageException.describe(cause), cause);
+    }
+}

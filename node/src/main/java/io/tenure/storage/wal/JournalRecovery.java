@@ -1,0 +1,280 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.HardState;
+import io.tenure.raft.RaftLog;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.DirectoryScan;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.Metadata;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.Segment;
+import io.tenure.storage.format.SegmentFiles;
+import io.tenure.storage.format.SegmentScan;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovery (docs/internals/storage.md), in an order that can be interrupted anywhere and start again:
+ *
+ * <ol>
+ *   <li>read the metadata; refuse a folder that is not ours;
+ *   <li>go on with what broke off: the end of a repair, the installation of a snapshot, a roll;
+ *   <li>read the snapshot, then every line, and find the highest proven mark; on rot stop, having changed nothing;
+ *   <li>write the metadata: one boot more, and up to where tags are lost, before what shows that they were lost is gone;
+ *   <li>cut the torn end of the text, rewrite what is above the mark, force: reading a line back does not prove that the
+ *       disk has it, as a failed force leaves pages that look clean;
+ *   <li>cut and rewrite the index likewise; or, if records were lost, make a new one and put it in the old one's place;
+ *   <li>delete what a compaction, a snapshot or a transfer that broke off left;
+ *   <li>force the folder and the data directory.
+ * </ol>
+ */
+final class JournalRecovery {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JournalRecovery.class);
+    private static final SnapshotHeader NO_SNAPSHOT = new SnapshotHeader(EntryId.NONE, 0, 0, 0);
+
+    private final Disk disk;
+    private final LogDirectory folder;
+    private final DirectoryScan walk;
+    private final MetadataFiles metadataFiles;
+    private final DirectoryIdentity identity;
+    private final JournalLimits limits;
+    private final RandomGenerator random;
+    private final JournalVisitor visitor;
+
+    private final List<Segment> rolled = new ArrayList<>();
+    private Metadata metadata;
+    private RaftLog log = new RaftLog();
+    private SnapshotHeader snapshot = NO_SNAPSHOT;
+    private long commitIndex;
+    private long tagsLostUpTo;
+    private long switchIndex;
+
+    /** What was found in the pair that was read last, in the end the current one. */
+    private SegmentScan.Result found;
+
+    /** What was opened. */
+    record Opened(
+            Metadata metadata, MetadataFiles metadataFiles, LogFiles log, SnapshotFiles snapshots, Recovery recovery) {}
+
+    JournalRecovery(
+            Disk disk,
+            LogDirectory folder,
+            DirectoryIdentity identity,
+            JournalLimits limits,
+            RandomGenerator random,
+            JournalVisitor visitor) {
+        this.disk = disk;
+        this.folder = folder;
+        this.walk = new DirectoryScan(disk, folder);
+        this.metadataFiles = new MetadataFiles(disk, folder.path());
+        this.identity = identity;
+        this.limits = limits;
+        this.random = random;
+        this.visitor = visitor;
+    }
+
+    Opened open() throws IOException {
+        metadata = metadataFiles.read();
+        if (metadata == null) {
+            metadata = begin();
+        } else if (!metadata.identity().plain().equals(identity)) {
+            throw StorageException.foreign(folder.path(), metadata.identity(), identity);
+        } else {
+            tellOfBadMetadata();
+        }
+        folder.finishRewrite();
+        folder.finishSteps(metadata);
+        tagsLostUpTo = metadata.tagsLostUpTo();
+        readSnapshot();
+        switchIndex = snapshot.switchIndex();
+        log = new RaftLog(metadata.logStart().base());
+        commitIndex = Math.max(metadata.committed(), snapshot.last().index());
+        walk.readLog(metadata, commitIndex, Loading::new);
+        if (found.isEndLost()) {
+            throw new CorruptionException(
+                    "Corrupt data: " + folder.text() + ", line " + (found.good().count() + 1) + ": " + found.torn()
+                            + ", and the rest of the file is lost. It may contain acknowledged writes. Nothing was changed");
+        }
+        folder.createFiles();
+        boot();
+        LogFiles files = recoverTail();
+        return new Opened(metadata, metadataFiles, files, new SnapshotFiles(disk, folder, snapshot.last()), recovery());
+    }
+
+    /**
+     * Cuts and rewrites the end of the current pair, until what was read of it is all there is, and durable; then
+     * cleans up.
+     */
+    private LogFiles recoverTail() throws IOException {
+        DiskFile text = disk.open(folder.text());
+        DiskFile index = null;
+        try {
+            index = disk.open(folder.index());
+            TailRecovery.recoverText(found, text);
+            Segment active = found.good();
+            if (found.firstLost() == active.count()) {
+                TailRecovery.recoverIndex(active, metadata.committed(), index);
+            } else {
+                index.close();
+                index = null;
+                int checksum = TailRecovery.rebuildIndex(disk, folder, active, text);
+                active = active.cutTo(active.count(), active.textBytes(), checksum);
+                index = disk.open(folder.index());
+            }
+            folder.deleteRolled(metadata.logStart().base().index());
+            folder.deleteLeftovers();
+            folder.forceNames();
+            // The line of a switch may have been cut, or never written.
+            metadata = metadataFiles.writeSwitch(metadata, switchIndex);
+            return new LogFiles(disk, folder, rolled, active, text, index);
+        } catch (IOException | RuntimeException e) {
+            StorageException.closeAfter(e, text, index);
+            throw e;
+        }
+    }
+
+    /**
+     * Warns of a bad copy of the metadata: this start writes both anew, and then nobody would learn that the disk loses
+     * data.
+     */
+    private void tellOfBadMetadata() throws IOException {
+        // A power failure may have left one copy of the first two.
+        String problems = metadata.write() > 1 ? metadataFiles.problemsOfBoth() : metadataFiles.problems();
+        if (!problems.isEmpty()) {
+            LOGGER.warn(
+                    "Corrupt data: {}. The node restores it from the other copy,"
+                            + " which is intact. Check the disk, which may be failing",
+                    problems);
+        }
+    }
+
+    /** First boot of a folder; it counts as begun once the metadata is there. */
+    private Metadata begin() throws IOException {
+        if (folder.isUsed()) {
+            throw new CorruptionException("Corrupt data: " + folder.path() + '/' + MetadataFiles.NAME
+                    + " and its copy are missing, though there is a log, so this node"
+                    + " has lost its term and vote. Nothing was changed");
+        }
+        folder.createFiles();
+        folder.forceNames();
+        folder.forceDataName();
+        return Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE));
+    }
+
+    /**
+     * Reads the snapshot; goes on with an installation that broke off. The snapshot is judged before the log goes whose
+     * place it takes.
+     */
+    private void readSnapshot() throws IOException {
+        EntryId install = metadata.install();
+        SnapshotHeader header;
+        try {
+            header = walk.readSnapshot(install, visitor);
+        } catch (CorruptSnapshotException e) {
+            throw new CorruptionException("Corrupt data: " + e.getMessage() + ". The log was not changed");
+        }
+        snapshot = header == null ? NO_SNAPSHOT : header;
+        boolean isOther = install != null && !install.equals(snapshot.last());
+        if (isOther || snapshot.last().index() < metadata.snapshotNeeded()) {
+            throw new CorruptionException("Corrupt data: " + folder.snapshot()
+                    + (header == null
+                            ? " is missing"
+                            : " ends at entry " + snapshot.last().index()) + ", though the log begins after entry "
+                    + metadata.snapshotNeeded() + ". The log was not changed");
+        }
+        if (install != null) {
+            folder.deleteAll();
+            folder.createFiles();
+            metadata = metadataFiles.write(metadata.withInstalled());
+        }
+    }
+
+    /**
+     * A term is never behind the log's: the log may have been forced when the power failed, the term not yet. What a snapshot tells
+     * to be committed is not noted here, as records up to there are perhaps not forced yet.
+     */
+    private void boot() throws IOException {
+        Metadata booted = metadata.withBoot(tagsLostUpTo);
+        HardState hardState = metadata.hardState();
+        if (hardState.term() < found.lastTerm()) {
+            booted = booted.withHardState(hardState.inTerm(found.lastTerm()));
+        }
+        metadata = metadataFiles.write(booted);
+    }
+
+    private Recovery recovery() {
+        return new Recovery(
+                metadata.hardState(),
+                commitIndex,
+                log,
+                snapshot.last(),
+                Math.max(metadata.tagsLostUpTo(), snapshot.tagsLostUpTo()),
+                metadata.bootCount(),
+                metadata.incarnation(),
+                metadata.peers());
+    }
+
+    /** Fills the core's log and shows what the snapshot does not include to the visitor; stops at damage. */
+    private final class Loading implements SegmentScan.Findings {
+        private final SegmentFiles pair;
+
+        Loading(SegmentFiles pair) {
+            this.pair = pair;
+            if (pair.missing() != null) {
+                throw new CorruptionException("Corrupt data: " + pair.missing() + " is missing. Nothing was changed");
+            }
+        }
+
+        @Override
+        public void entry(long index, Entry entry, boolean recordLost) {
+            switchIndex = Format.isSwitch(entry) ? index : switchIndex;
+            boolean isWrite = entry.kind() == Entry.Kind.WRITE
+                    || (switchIndex > 0 && !entry.opensTerm(log.last().term()));
+            if (isWrite && recordLost) {
+                tagsLostUpTo = Math.max(tagsLostUpTo, index);
+            }
+            boolean tagLost = isWrite && entry.session() == Entry.NO_SESSION && index <= tagsLostUpTo;
+            if (index > snapshot.last().index()) {
+                visitor.visit(index, entry, index <= commitIndex, tagLost);
+            }
+            log.append(entry);
+            log.evict(Math.min(index, commitIndex), Math.min(RaftLog.SPARE_BYTES, limits.windowBytesMax()));
+        }
+
+        @Override
+        public void damage(long line, long index, String problem) {
+            long mark = Math.max(index, pair.isRolled() ? commitIndex : pair.last());
+            throw new CorruptionException(
+                    "Corrupt data: " + pair.text() + ", line " + line + " (entry " + index + "): " + problem
+                            + ". Entries up to " + mark
+                            + " had been synced to disk, so this is not a torn write and is not truncated. Nothing was changed");
+        }
+
+        @Override
+        public void gap(long line, long first, long last) {
+            throw new CorruptionException("Corrupt data: " + folder.rolledText(last + 1) + " starts after entry "
+                    + (first - 1) + ", and the log segments before it are missing. Nothing was changed");
+        }
+
+        @Override
+        public void end(SegmentScan.Result result) {
+            found = result;
+            if (pair.isRolled()) {
+                rolled.add(result.good());
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.SessionRecord;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotVisitor;
+import io.tenure.raft.Entry;
+
+/**
+ * Sees what a journal holds while it is opened: the snapshot if there is one, then the entries after it, in order. Who
+ * ignores the snapshot must know that there is none.
+ */
+@FunctionalInterface
+public interface JournalVisitor extends SnapshotVisitor {
+    /**
+     * Takes one entry.
+     *
+     * @param committed whether it is known to be committed; entries that are come before entries that are not
+     * @param tagLost whether session and number of this write were lost in a power failure
+     */
+    void visit(long index, Entry entry, boolean committed, boolean tagLost);
+
+    @Override
+    default void begin(SnapshotHeader header) {}
+
+    @Override
+    default void session(SessionRecord session) {}
+
+    @Override
+    default void value(byte[] keyValue) {}
+}

@@ -1,0 +1,185 @@
+package io.tenure.storage.wal;
+
+import io.tenure.raft.HardState;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.Metadata;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.StorageException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.util.random.RandomGenerator;
+
+/**
+ * Has a stopped node begin anew: as a member that holds nothing and knows that it has forgotten its votes, promises and
+ * acknowledgements (docs/internals/lease.md, 7.2). The new folder is made beside the old one, which is then kept under another name; a crash
+ * at any point leaves the old folder, the new one, or none, and beginning again is right in all three cases.
+ *
+ * <p>A folder that can't have another name, as a disk is mounted there or the data directory is somebody else's, or that should not,
+ * as it is a link to another disk, stays where it is: its files go into one inside it, once its metadata says that the node rejoins.
+ */
+public final class Rejoin {
+    private static final int COPY_BYTES = 64 << 10;
+
+    private static final String NEW = ".new";
+    private static final String OLD = ".old-";
+    private static final String OLD_INSIDE = "/old-";
+
+    private final Disk disk;
+    private final String folder;
+    private final DirectoryIdentity identity;
+    private long leaseMillisMax;
+
+    private Rejoin(Disk disk, String folder, DirectoryIdentity identity, long leaseMillisMax) {
+        this.disk = disk;
+        this.folder = folder;
+        this.identity = identity;
+        this.leaseMillisMax = leaseMillisMax;
+    }
+
+    /**
+     * Puts a new folder in the place of {@code folder}, for a node that rejoins. Durable when this returns.
+     *
+     * @param leaseMillisMax the longest lease that any member may have asked this node to promise
+     * @param random draws the new incarnation
+     * @return where the old folder is now; null if there was none
+     * @throws StorageException if it is in use, belongs to another node, or the disk fails; the message is for people
+     */
+    public static String begin(
+            Disk disk, String folder, DirectoryIdentity identity, long leaseMillisMax, RandomGenerator random) {
+        Rejoin rejoin = new Rejoin(disk, folder, identity, leaseMillisMax);
+        try {
+            if (!disk.exists(folder)) {
+                if (disk.isLink(folder)) {
+                    throw new StorageException(
+                            folder + " is a symbolic link whose target does not exist. Nothing was changed. If a disk"
+                                    + " belongs there, mount it first: it may still have this node's data");
+                }
+                rejoin.makeNew(random);
+                rejoin.rename(folder + NEW, folder);
+                return null;
+            }
+            // Closed under its new name: until then no node starts in the old one.
+            Closeable lock = disk.lock(folder);
+            try {
+                return rejoin.replace(random);
+            } finally {
+                lock.close();
+            }
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    private String replace(RandomGenerator random) throws IOException {
+        takeOver(new MetadataFiles(disk, folder).readIfValid());
+        if (disk.isLink(folder)) {
+            return replaceInside(random);
+        }
+        String old = free(folder + OLD);
+        try {
+            makeNew(random);
+            rename(folder, old);
+        } catch (FileSystemException e) {
+            dropNew();
+            return replaceInside(random);
+        }
+        rename(folder + NEW, folder);
+        return old;
+    }
+
+    /** Whenever this breaks off, the folder is the old one still, or its node rejoins with what is left in it. */
+    private String replaceInside(RandomGenerator random) throws IOException {
+        LogDirectory files = new LogDirectory(disk, folder);
+        String old = free(folder + OLD_INSIDE);
+        disk.createFolder(old);
+        for (String name : MetadataFiles.NAMES) {
+            if (disk.exists(folder + '/' + name)) {
+                copy(folder + '/' + name, old + '/' + name);
+            }
+        }
+        disk.forceFolder(old);
+        disk.forceFolder(folder);
+        new MetadataFiles(disk, folder).write(newMetadata(random));
+        for (String name : disk.list(folder)) {
+            if (LogDirectory.isOfLog(name) || name.startsWith("snapshot.")) {
+                disk.rename(folder + '/' + name, old + '/' + name);
+            }
+        }
+        disk.forceFolder(old);
+        files.createFiles();
+        disk.forceFolder(folder);
+        return old;
+    }
+
+    private void copy(String from, String to) throws IOException {
+        try (DiskFile source = disk.openForReading(from);
+                DiskFile target = disk.open(to)) {
+            ByteBuffer piece = ByteBuffer.allocate(COPY_BYTES);
+            long size = source.size();
+            for (long at = 0; at < size; at += COPY_BYTES) {
+                source.readFully(at, piece.clear().limit((int) Math.min(COPY_BYTES, size - at)));
+                target.write(at, piece.rewind());
+            }
+            target.force();
+        }
+    }
+
+    /** The first name that nothing has yet: nothing is ever written over. */
+    private String free(String begin) throws IOException {
+        int number = 1;
+        while (disk.exists(begin + number)) {
+            number++;
+        }
+        return begin + number;
+    }
+
+    private void dropNew() throws IOException {
+        if (disk.exists(folder + NEW)) {
+            for (String name : disk.list(folder + NEW)) {
+                disk.delete(folder + NEW + '/' + name);
+            }
+            disk.delete(folder + NEW);
+        }
+    }
+
+    /**
+     * Takes over the longest promise, and nothing about peers: an old copy may know folders of theirs that no longer
+     * exist.
+     */
+    private void takeOver(Metadata last) {
+        if (last == null) {
+            return;
+        }
+        if (!last.identity().plain().equals(identity)) {
+            throw StorageException.foreign(folder, last.identity(), identity);
+        }
+        leaseMillisMax = Math.max(leaseMillisMax, last.hardState().leasePromisedMillisMax());
+    }
+
+    private void makeNew(RandomGenerator random) throws IOException {
+        LogDirectory made = new LogDirectory(disk, folder + NEW);
+        made.create();
+        for (String name : disk.list(made.path())) {
+            disk.delete(made.path() + '/' + name);
+        }
+        made.createFiles();
+        new MetadataFiles(disk, made.path()).write(newMetadata(random));
+        made.forceNames();
+        made.forceDataName();
+    }
+
+    private Metadata newMetadata(RandomGenerator random) {
+        return Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
+                .withHardState(HardState.forgotten(leaseMillisMax));
+    }
+
+    private void rename(String from, String to) throws IOException {
+        disk.rename(from, to);
+        disk.forceFolder(Disk.parent(folder));
+    }
+}

@@ -1,0 +1,282 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.ReceivedSnapshot;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.SnapshotChunk;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotParts;
+import io.tenure.storage.snapshot.SnapshotReader;
+import io.tenure.storage.snapshot.SnapshotWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The snapshot files of an open journal: {@code snapshot.txt}, which counts; {@code snapshot.tmp}, which a
+ * {@link SnapshotWriter} fills; {@code snapshot.in}, which comes from a peer.
+ */
+public final class SnapshotFiles implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotFiles.class);
+
+    /** Bytes of a peer's snapshot that may wait for one force. */
+    private static final int FORCE_BYTES = 4 << 20;
+
+    /** A transfer to a peer: goes on with the file that it began with. */
+    private static final class Sending {
+        private final EntryId last;
+        private final long totalBytes;
+        private final DiskFile file;
+        private SnapshotParts parts;
+
+        private Sending(EntryId last, long totalBytes, DiskFile file) {
+            this.last = last;
+            this.totalBytes = totalBytes;
+            this.file = file;
+        }
+    }
+
+    private final Disk disk;
+    private final LogDirectory folder;
+    private final String temporary;
+    private final Map<Integer, Sending> sending = new HashMap<>();
+    /** Peers that were sent something since the snapshot was replaced last. */
+    private final Set<Integer> sentTo = new HashSet<>();
+
+    private EntryId current;
+    private EntryId incomingLast;
+    private long incomingTotalBytes;
+    private long incomingBytes;
+    private long incomingForcedBytes;
+    private DiskFile incoming;
+    private IncomingSnapshotCheck check;
+    private ReceivedSnapshot verified;
+
+    public SnapshotFiles(Disk disk, LogDirectory folder, EntryId current) {
+        this.disk = disk;
+        this.folder = folder;
+        this.temporary = folder.path() + '/' + SnapshotWriter.TEMPORARY;
+        this.current = current;
+    }
+
+    /** Position of the snapshot, {@link EntryId#NONE} if there is none. */
+    EntryId current() {
+        return current;
+    }
+
+    /** Position of the finished {@code snapshot.tmp}. */
+    EntryId finished() throws IOException {
+        try {
+            return new SnapshotReader(disk, temporary).readHeader().last();
+        } catch (CorruptSnapshotException e) {
+            throw CorruptionException.found(e);
+        }
+    }
+
+    /** Makes {@code snapshot.tmp} the snapshot. */
+    void adopt(EntryId last) throws IOException {
+        folder.rename(temporary, folder.snapshot());
+        current = last;
+        endOldSendings();
+    }
+
+    /** Drops {@code snapshot.tmp}. */
+    void dropFinished() throws IOException {
+        disk.delete(temporary);
+    }
+
+    /** See {@link Journal#receive}. */
+    public long receive(EntryId last, long totalBytes, long offset, byte[] bytes) throws IOException {
+        boolean known = last.equals(incomingLast) && totalBytes == incomingTotalBytes;
+        if (!known && offset != 0) {
+            return 0;
+        }
+        try {
+            if (!known) {
+                dropIncoming();
+                incoming = disk.open(folder.incomingSnapshot());
+                check = new IncomingSnapshotCheck(disk, folder.incomingSnapshot());
+                incomingLast = last;
+                incomingTotalBytes = totalBytes;
+                LOGGER.info(
+                        "receiving a snapshot of {} KiB, up to entry {}, in {}",
+                        totalBytes >> 10,
+                        last.index(),
+                        folder.incomingSnapshot());
+            }
+            writePiece(offset, bytes);
+        } catch (DiskFullException e) {
+            if (incoming != null) {
+                incoming.truncate(incomingBytes); // The piece is wanted again.
+            }
+        }
+        return incomingBytes;
+    }
+
+    private void writePiece(long offset, byte[] bytes) throws IOException {
+        if (incoming != null && offset == incomingBytes && bytes.length <= incomingTotalBytes - offset) {
+            incoming.write(offset, ByteBuffer.wrap(bytes));
+            incomingBytes += bytes.length;
+            if (incomingBytes - incomingForcedBytes >= FORCE_BYTES) {
+                incoming.force();
+                incomingForcedBytes = incomingBytes;
+            }
+            if (incomingBytes < incomingTotalBytes) {
+                check.onGrown(incomingBytes);
+            }
+        }
+    }
+
+    /** See {@link Journal#verifyReceived}. */
+    public ReceivedSnapshot verify() throws IOException {
+        if (verified != null) {
+            return verified;
+        }
+        if (incoming == null || incomingBytes != incomingTotalBytes) {
+            throw new IllegalStateException("no snapshot was received completely");
+        }
+        incoming.force();
+        incoming.close();
+        incoming = null;
+        // Its name, too, is durable before the metadata says that it is to be installed.
+        disk.forceFolder(folder.path());
+        ReceivedSnapshot received = check.finish();
+        if (received != null && received.header().last().equals(incomingLast)) {
+            verified = received;
+            return verified;
+        }
+        // What comes next is a transfer from the beginning.
+        dropIncoming();
+        return null;
+    }
+
+    /** Position of the verified snapshot of a peer, null if there is none. */
+    EntryId verified() {
+        return verified == null ? null : verified.header().last();
+    }
+
+    /** Makes the verified snapshot of a peer the snapshot. */
+    public void install() throws IOException {
+        folder.rename(folder.incomingSnapshot(), folder.snapshot());
+        current = verified();
+        LOGGER.info("received and verified the snapshot up to entry {}", current.index());
+        forgetIncoming();
+        endOldSendings();
+    }
+
+    /** See {@link Journal#readSnapshot}. */
+    public SnapshotChunk read(int peer, EntryId wanted, long offset, int bytesMax) throws IOException {
+        Sending open = sending.get(peer);
+        boolean goesOn = open != null && open.last.equals(wanted);
+        if (!goesOn) {
+            endSending(peer);
+            if (current.equals(EntryId.NONE)) {
+                return null;
+            }
+            DiskFile file = disk.openForReading(folder.snapshot());
+            open = new Sending(current, file.size(), file);
+            sending.put(peer, open);
+        }
+        sentTo.add(peer);
+        long from = open.last.equals(wanted) && offset >= 0 && offset <= open.totalBytes ? offset : 0;
+        byte[] bytes = new byte[(int) Math.min(bytesMax, open.totalBytes - from)];
+        try {
+            // A follower that has most of it already goes on from there: what it skips is not read here either.
+            if (from == 0 || open.parts == null || from > open.parts.verifiedBytes()) {
+                open.parts = new SnapshotParts(open.file, folder.snapshot(), open.totalBytes, from);
+            }
+            open.parts.verifyTo(from + bytes.length);
+        } catch (CorruptSnapshotException e) {
+            endSending(peer);
+            if (open.last.equals(current)) {
+                throw CorruptionException.found(e);
+            }
+            return read(peer, EntryId.NONE, 0, bytesMax); // What is rotten was replaced meanwhile.
+        }
+        open.file.readFully(from, ByteBuffer.wrap(bytes));
+        return new SnapshotChunk(open.last, open.totalBytes, from, bytes);
+    }
+
+    /** Last index of the oldest snapshot that a peer is being sent, or was a short while ago; none is beyond all. */
+    long oldestSending() {
+        return sending.values().stream()
+                .mapToLong(each -> each.last.index())
+                .min()
+                .orElse(Long.MAX_VALUE - 1);
+    }
+
+    /** Size of the largest snapshot that a peer is being sent; 0 if none is. */
+    long largestSending() {
+        return sending.values().stream()
+                .mapToLong(each -> each.totalBytes)
+                .max()
+                .orElse(0);
+    }
+
+    /** An open file takes its room though it was replaced: those that nobody has read for the time of a snapshot are closed. */
+    private void endOldSendings() throws IOException {
+        for (Integer peer : List.copyOf(sending.keySet())) {
+            if (!sentTo.contains(peer)) {
+                endSending(peer);
+            }
+        }
+        sentTo.clear();
+    }
+
+    /** Closes what is open for a peer. */
+    void endSending(int peer) throws IOException {
+        Sending open = sending.remove(peer);
+        if (open != null) {
+            open.file.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Integer peer : List.copyOf(sending.keySet())) {
+            endSending(peer);
+        }
+        closeIncoming();
+    }
+
+    private void closeIncoming() throws IOException {
+        try {
+            if (check != null) {
+                check.close();
+            }
+        } finally {
+            if (incoming != null) {
+                incoming.close();
+            }
+        }
+    }
+
+    /** Drops what was received of a peer. */
+    void dropIncoming() throws IOException {
+        closeIncoming();
+        forgetIncoming();
+        if (disk.exists(folder.incomingSnapshot())) {
+            disk.delete(folder.incomingSnapshot());
+        }
+    }
+
+    private void forgetIncoming() {
+        incoming = null;
+        check = null;
+        incomingLast = null;
+        incomingBytes = 0;
+        incomingForcedBytes = 0;
+        incomingTotalBytes = 0;
+        verified = null;
+    }
+}

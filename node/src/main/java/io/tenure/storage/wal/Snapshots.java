@@ -1,0 +1,38 @@
+package io.tenure.storage.wal;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotVisitor;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+
+/** The snapshot of a node's folder, for those who neither own the journal nor write a snapshot. Any thread. */
+public final class Snapshots {
+    private Snapshots() {}
+
+    /**
+     * Reads the snapshot that counts.
+     *
+     * @throws IOException if it can't be read
+     * @throws CorruptionException if it is not what was written
+     */
+    public static SnapshotHeader readInstalled(Disk disk, String folder, SnapshotVisitor visitor) throws IOException {
+        try {
+            return new SnapshotReader(disk, new LogDirectory(disk, folder).snapshot()).read(visitor);
+        } catch (CorruptSnapshotException e) {
+            throw CorruptionException.found(e);
+        }
+    }
+
+    /** What to throw when the disk fails in a snapshot: the node stops. */
+    public static JournalFailure failure(String folder, IOException cause) {
+        return new JournalFailure(
+                "Can't read or write a snapshot in " + folder + ": " + StorageException.describe(cause)
+                        + ". This node stops",
+                cause);
+    }
+}

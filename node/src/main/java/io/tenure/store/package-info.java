@@ -1,4 +1,0 @@
-/**
- * The replicated state: the map of strings, the table of sessions, and the applier that feeds both.
- */
-package io.tenure.store;

@@ -1,0 +1,160 @@
+package io.tenure.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.tenure.stage.Clock;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One budget for the memory that a process holds for its clients, on all ports: partly received requests, unread responses, and the
+ * state of connections. Each connection has limits of its own, but a few hundred connections could still use all memory. When the
+ * budget is exceeded, the connections that use the most are closed, the oldest first among equals. Thread-safe.
+ */
+public final class ClientMemory {
+    /** Closing connections frees this share of the budget, so that the accounts are seldom recounted. */
+    private static final int FREED_SHARE = 8;
+
+    private final long bytesMax;
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    /** Guarded by this, as is the log. */
+    private final Set<Account> accounts = new LinkedHashSet<>();
+
+    private final RateLimitedLog log;
+
+    /** Creates a budget of {@code bytesMax} bytes, on and off the heap together. */
+    public ClientMemory(long bytesMax, Clock clock) {
+        this.bytesMax = bytesMax;
+        this.log = new RateLimitedLog(LoggerFactory.getLogger(ClientMemory.class), clock);
+    }
+
+    /** The size of the budget, in bytes. */
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /**
+     * Opens the account of a connection. It ends when the connection closes.
+     *
+     * @param protocol names the port in the log: "client", "Redis" or "HTTP"
+     */
+    public Account open(Channel channel, String protocol) {
+        Account account = new Account(channel, protocol);
+        synchronized (this) {
+            accounts.add(account);
+        }
+        channel.closeFuture().addListener(closed -> remove(account));
+        return account;
+    }
+
+    private synchronized void remove(Account account) {
+        accounts.remove(account);
+        account.isClosed = true;
+        account.recount();
+    }
+
+    private synchronized void closeLargest() {
+        record Usage(Account account, long bytes) {}
+        if (usedBytes.get() <= bytesMax) {
+            return;
+        }
+        // Responses leave without notice, so an account may be smaller than it was at its last count.
+        List<Usage> usages = accounts.stream()
+                .map(account -> new Usage(account, account.recount()))
+                .toList();
+        long excessBytes = usedBytes.get() - (bytesMax - bytesMax / FREED_SHARE);
+        if (excessBytes <= 0) {
+            return;
+        }
+        for (Usage usage : usages.stream()
+                .sorted(Comparator.comparingLong(Usage::bytes).reversed())
+                .toList()) {
+            if (excessBytes <= 0) {
+                return;
+            }
+            excessBytes -= usage.bytes();
+            close(usage.account(), usage.bytes());
+        }
+    }
+
+    private void close(Account account, long bytes) {
+        log.warn(
+                "closed {} connection {}: client buffers reached their memory limit of {} MiB, and this connection used the"
+                        + " most ({} KiB)",
+                account.protocol,
+                account.channel.remoteAddress(),
+                bytesMax >> 20,
+                bytes >> 10);
+        remove(account);
+        // On the channel's own event loop this frees the buffers at once; its handlers hear of it in a later task.
+        account.channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    /** The memory of one connection. What was written to its channel and is not sent yet is included automatically. */
+    public final class Account {
+        private final Channel channel;
+        private final String protocol;
+        private final AtomicLong addedBytes = new AtomicLong();
+        private final AtomicLong countedBytes = new AtomicLong();
+        private volatile long heldBytes;
+        private volatile boolean isClosed;
+
+        private Account(Channel channel, String protocol) {
+            this.channel = channel;
+            this.protocol = protocol;
+        }
+
+        /**
+         * Sets how many bytes the connection holds apart from its channel's buffer. Call it on the channel's event loop, after that
+         * number has changed and after writing to the channel. It may close this connection or others.
+         */
+        public void hold(long bytes) {
+            if (bytes != heldBytes) {
+                heldBytes = bytes;
+            }
+            enforce();
+        }
+
+        /**
+         * Adds bytes that are held elsewhere for this connection, such as a result on its way from another thread. A negative number
+         * gives them back. Any thread may call it. It may close this connection or others.
+         */
+        public void add(long bytes) {
+            addedBytes.addAndGet(bytes);
+            enforce();
+        }
+
+        /** Whether the connection is closed or about to be. Nothing more may be allocated for it then, as that is not counted. */
+        public boolean isClosed() {
+            return isClosed;
+        }
+
+        private void enforce() {
+            recount();
+            if (usedBytes.get() > bytesMax) {
+                closeLargest();
+            }
+        }
+
+        private long recount() {
+            ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+            long bytes = isClosed
+                    ? 0
+                    : heldBytes + addedBytes.get() + (unsent == null ? 0 : unsent.totalPendingWriteBytes());
+            if (bytes != countedBytes.get()) {
+                usedBytes.addAndGet(bytes - countedBytes.getAndSet(bytes));
+                if (isClosed) {
+                    // Another thread may have closed the account since it was looked at above.
+                    usedBytes.addAndGet(-countedBytes.getAndSet(0));
+                }
+            }
+            return bytes;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.tenure.transport;
+
+import io.tenure.cluster.KnownPeer;
+import io.tenure.cluster.Membership;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.ConnectionRole;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.storage.entry.Format;
+
+/** Judges who says hello, at either port. A refusal says why, for the logs of both sides. */
+public final class HandshakeValidator {
+    private final NodeIdentity self;
+
+    public HandshakeValidator(NodeIdentity self) {
+        this.self = self;
+    }
+
+    /**
+     * The answer to one who came to the peers' port.
+     *
+     * @param revisionBefore {@code KnownPeers.revision()} when it came
+     */
+    public HelloReply judgePeer(Hello hello, Membership membership, int revisionBefore) {
+        String wrong = wrongWithPeer(hello, membership, revisionBefore);
+        return (wrong == null ? accept() : refuse(wrong))
+                .addAllMembers(membership.members())
+                .setFormatRead(Format.LATEST)
+                .setFormatAllowed(membership.known().formats().own())
+                .build();
+    }
+
+    /** The answer to one who came to the clients' port. */
+    public HelloReply judgeClient(Hello hello, int keyBytesMax, int valueBytesMax, String objection) {
+        String wrong = wrongWithClient(hello, objection);
+        return (wrong == null ? accept() : refuse(wrong))
+                .setKeyBytesMax(keyBytesMax)
+                .setValueBytesMax(valueBytesMax)
+                .build();
+    }
+
+    /**
+     * What is wrong with a peer's accepting answer, or null.
+     *
+     * @param revisionBefore {@code KnownPeers.revision()} before the peer was called
+     */
+    public String wrongWithReply(HelloReply reply, int target, Membership membership, int revisionBefore) {
+        if (!reply.getClusterId().equals(self.clusterId())) {
+            return "it belongs to cluster \"" + reply.getClusterId() + "\", but this node belongs to \""
+                    + self.clusterId() + "\"; check clusterId and the members' addresses";
+        }
+        if (reply.getNodeId() != target) {
+            return "it is node " + reply.getNodeId() + ", not node " + target;
+        }
+        String otherMembers = membership.objectionTo(target, reply.getMembersList());
+        if (otherMembers != null) {
+            return otherMembers;
+        }
+        return membership
+                .known()
+                .admit(
+                        new KnownPeer(target, reply.getIncarnation(), reply.getBootCount(), reply.getBootId()),
+                        reply.getRejoining(),
+                        revisionBefore);
+    }
+
+    private String wrongWithPeer(Hello hello, Membership membership, int revisionBefore) {
+        String wrong = wrongWithVersion(hello);
+        if (wrong != null) {
+            return wrong;
+        }
+        if (hello.getRole() != ConnectionRole.PEER) {
+            return "this is the peer port of node " + self.nodeId() + "; clients must connect to its client port";
+        }
+        if (!hello.getClusterId().equals(self.clusterId())) {
+            return otherCluster(hello);
+        }
+        int from = hello.getNodeId();
+        String otherMembers = membership.objectionTo(from, hello.getMembersList());
+        if (otherMembers != null) {
+            return otherMembers;
+        }
+        if (from == self.nodeId()) {
+            return "node id " + from + " is this node's own; each node needs a different nodeId";
+        }
+        if (!membership.peerAddresses().containsKey(from)) {
+            return "node " + from + " is not a member; members are "
+                    + membership.peerAddresses().keySet();
+        }
+        if (hello.getTargetNodeId() != self.nodeId()) {
+            return "this is node " + self.nodeId() + ", not node " + hello.getTargetNodeId();
+        }
+        return membership
+                .known()
+                .admit(
+                        new KnownPeer(from, hello.getIncarnation(), hello.getBootCount(), hello.getBootId()),
+                        hello.getRejoining(),
+                        revisionBefore);
+    }
+
+    private String wrongWithClient(Hello hello, String objection) {
+        String wrong = wrongWithVersion(hello);
+        if (wrong != null) {
+            return wrong;
+        }
+        if (hello.getRole() != ConnectionRole.CLIENT) {
+            return "this is the client port of node " + self.nodeId() + "; peers must connect to its peer port";
+        }
+        if (!hello.getClusterId().isEmpty() && !hello.getClusterId().equals(self.clusterId())) {
+            return otherCluster(hello);
+        }
+        return objection;
+    }
+
+    private static String wrongWithVersion(Hello hello) {
+        return hello.getProtocolVersion() == ProtocolVersion.CURRENT
+                ? null
+                : "protocol version " + Integer.toUnsignedString(hello.getProtocolVersion())
+                        + " is not supported; this node uses version " + ProtocolVersion.CURRENT;
+    }
+
+    private String otherCluster(Hello hello) {
+        return "this node belongs to cluster \"" + self.clusterId() + "\", not to \"" + hello.getClusterId() + "\"";
+    }
+
+    private HelloReply.Builder accept() {
+        return identified().setAccepted(true);
+    }
+
+    private HelloReply.Builder refuse(String reason) {
+        return identified().setReason(reason);
+    }
+
+    private HelloReply.Builder identified() {
+        return HelloReply.newBuilder()
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setClusterId(self.clusterId())
+                .setNodeId(self.nodeId())
+                .setIncarnation(self.incarnation())
+                .setBootCount(self.bootCount())
+                .setBootId(self.bootId())
+                .setRejoining(self.rejoining());
+    }
+}

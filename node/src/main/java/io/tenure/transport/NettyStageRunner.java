@@ -1,0 +1,161 @@
+package io.tenure.transport;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Stage;
+import io.tenure.stage.Wakeable;
+import io.tenure.stage.WakeupFlag;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Gives one {@link Stage} its turns on a Netty event loop: when its bell rings, at most one turn being under way or
+ * ahead, and when it wants to be woken. Made before its stage, because the inboxes of the stage need the bell; rings
+ * before {@link #start} are not lost. Any thread may ring, start and stop.
+ */
+public final class NettyStageRunner implements Wakeable {
+    /** Of a stage that has work left after each; after so many short turns the loop polls its sockets. */
+    static final int TURNS_IN_A_ROW_MAX = 4;
+
+    private final EventLoop loop;
+    private final Clock clock;
+    private final Consumer<Throwable> fatal;
+    private final Runnable turn = this::turn;
+    private final WakeupFlag wakeupFlag = new WakeupFlag();
+
+    private volatile boolean running;
+    private Stage stage;
+    private int turnsInARow;
+    private Future<?> alarm;
+    private long alarmNanos = Stage.NEVER;
+
+    /**
+     * Makes a runner without a stage.
+     *
+     * @param clock what {@link Stage#wakeAtNanos} is told on
+     * @param fatal gets whatever a turn throws; the stage gets no turn after that. Called on the event loop
+     */
+    public NettyStageRunner(EventLoop loop, Clock clock, Consumer<Throwable> fatal) {
+        this.loop = loop;
+        this.clock = clock;
+        this.fatal = fatal;
+    }
+
+    /** Starts the stage, whose first turn comes at once. Once only. */
+    public void start(Stage stageToRun) {
+        loop.execute(() -> {
+            stage = stageToRun;
+            running = true;
+            try {
+                stage.onStart();
+            } catch (RuntimeException | Error e) {
+                fail(e);
+                return;
+            }
+            turn();
+        });
+    }
+
+    /** Ends the turns, then closes the stage on the event loop; done when that is. */
+    public CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        loop.execute(() -> {
+            boolean wasRunning = running;
+            running = false;
+            cancelAlarm();
+            try {
+                if (wasRunning) {
+                    stage.onClose();
+                }
+                stopped.complete(null);
+            } catch (RuntimeException | Error e) {
+                stopped.completeExceptionally(e);
+            }
+        });
+        return stopped;
+    }
+
+    @Override
+    public void wake() {
+        if (wakeupFlag.call() && running) {
+            loop.execute(turn);
+        }
+    }
+
+    private void turn() {
+        if (!running) {
+            return;
+        }
+        // Before the work: what is put in from now on rings again.
+        wakeupFlag.answer();
+        try {
+            if (stage.doWork() > 0) {
+                goOn();
+            } else {
+                turnsInARow = 0;
+                wakeAt(stage.wakeAtNanos());
+            }
+        } catch (Exception | Error e) {
+            fail(e);
+        }
+    }
+
+    private void goOn() {
+        if (++turnsInARow < TURNS_IN_A_ROW_MAX) {
+            wake();
+        } else if (wakeupFlag.call()) {
+            turnsInARow = 0;
+            // Unlike a task, a timer runs only after the sockets were looked at.
+            var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void wakeAt(long nanos) {
+        if (nanos == Stage.NEVER) {
+            // An alarm that is set goes off once for nothing: cheaper than to cancel it each time.
+            return;
+        }
+        long delayNanos = nanos - clock.nanoTime();
+        if (delayNanos <= 0) {
+            wake();
+        } else if (alarm == null || nanos - alarmNanos < 0) {
+            cancelAlarm();
+            alarmNanos = nanos;
+            alarm = loop.schedule(this::onAlarm, delayNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void onAlarm() {
+        alarm = null;
+        if (!running) {
+            return;
+        }
+        try {
+            long wakeAtNanos = stage.wakeAtNanos();
+            if (wakeAtNanos == Stage.NEVER || wakeAtNanos - clock.nanoTime() > 0) {
+                // Put off since the alarm was set.
+                wakeAt(wakeAtNanos);
+                return;
+            }
+        } catch (RuntimeException | Error e) {
+            fail(e);
+            return;
+        }
+        turn();
+    }
+
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel(false);
+            alarm = null;
+        }
+    }
+
+    private void fail(Throwable thrown) {
+        running = false;
+        cancelAlarm();
+        fatal.accept(thrown);
+    }
+}

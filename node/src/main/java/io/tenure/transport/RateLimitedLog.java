@@ -1,0 +1,57 @@
+package io.tenure.transport;
+
+import io.tenure.stage.Clock;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+
+/**
+ * Lines that somebody else can cause at will: a few a minute, then a count of those left out. Confined to one thread.
+ */
+public final class RateLimitedLog {
+    private static final int LINES_MAX = 20;
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final Logger logger;
+    private final Clock clock;
+    private long periodStartNanos;
+    private int lines;
+    private long leftOut;
+
+    public RateLimitedLog(Logger logger, Clock clock) {
+        this.logger = logger;
+        this.clock = clock;
+        this.periodStartNanos = clock.nanoTime();
+    }
+
+    /** Logs a warning, unless there were too many lines lately. */
+    public void warn(String format, Object... arguments) {
+        if (isRoom()) {
+            logger.warn(format, arguments);
+        }
+    }
+
+    /** Logs what is no reason to worry, unless there were too many lines lately. */
+    public void info(String format, Object... arguments) {
+        if (isRoom()) {
+            logger.info(format, arguments);
+        }
+    }
+
+    private boolean isRoom() {
+        long nowNanos = clock.nanoTime();
+        if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
+            if (leftOut > 0) {
+                logger.warn("{} similar log lines were suppressed", leftOut);
+            }
+            periodStartNanos = nowNanos;
+            lines = 0;
+            leftOut = 0;
+        }
+        if (lines < LINES_MAX) {
+            lines++;
+            return true;
+        }
+        leftOut++;
+        return false;
+    }
+}

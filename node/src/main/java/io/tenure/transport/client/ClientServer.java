@@ -1,0 +1,340 @@
+package io.tenure.transport.client;
+
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Parser;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.gateway.ClientConnection;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.model.Response;
+import io.tenure.protocol.AcceptHandshake;
+import io.tenure.protocol.FrameDecoder;
+import io.tenure.protocol.FrameEncoder;
+import io.tenure.protocol.FrameException;
+import io.tenure.protocol.FrameGroup;
+import io.tenure.protocol.HandshakeEvent;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.HandshakeValidator;
+import io.tenure.transport.Listener;
+import io.tenure.transport.Network;
+import io.tenure.transport.RateLimitedLog;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes connections of clients and brings the {@link ClientGateway} their requests. A client is not read from while the
+ * gateway has no room for it, or while it does not read what it was answered.
+ */
+public final class ClientServer {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClientServer.class);
+
+    /** Forgets fields that nobody asked for: kept, they would take forty times the bytes of their frame. */
+    static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
+
+    /** Bytes taken from one client before the next one's turn. */
+    private static final int READ_BYTES_MAX = 16 << 10;
+
+    /** One read can hold thousands of requests. Reading the clock after each would slow down the cheap ones. */
+    private static final int REQUESTS_BETWEEN_CHECKS = 16;
+
+    private final Network network;
+    private final HandshakeValidator doorkeeper;
+    private final ClientGateway gateway;
+    private final ClientServerLimits limits;
+    private final RateLimitedLog sparseLog;
+    private final FrameEncoder encoder = new FrameEncoder();
+    private Listener listener;
+    private int connections;
+
+    /** Makes a server that does not listen yet. */
+    public ClientServer(Network network, NodeIdentity self, ClientGateway gateway, ClientServerLimits limits) {
+        this.network = network;
+        this.doorkeeper = new HandshakeValidator(self);
+        this.gateway = gateway;
+        this.limits = limits;
+        this.sparseLog = new RateLimitedLog(LOGGER, network.clock());
+    }
+
+    /**
+     * Listens; not to be called on the event loop.
+     *
+     * @throws BindException whose message names host and port
+     */
+    public void open(HostPort bind) throws BindException {
+        int openMax = limits.connectionsMax() + ClientServerLimits.REFUSALS_MAX;
+        listener = Listener.open(network, bind, "clients", openMax, new ChannelInitializer<SocketChannel>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                accept(channel);
+            }
+        });
+    }
+
+    /** Puts in place what handles a new connection. */
+    void accept(Channel channel) {
+        FrameDecoder decoder = AcceptHandshake.newDecoder();
+        Inbound inbound = new Inbound(decoder);
+        channel.config().setRecvByteBufAllocator(readSizes());
+        channel.pipeline()
+                .addLast(
+                        gateway.meter().traffic(),
+                        inbound.reads,
+                        decoder,
+                        encoder,
+                        new AcceptHandshake(
+                                decoder,
+                                ClientServer.this::judge,
+                                REQUESTS,
+                                Limits.clientFrameBytesMax(limits.valueBytesMax()),
+                                limits.handshakeMillisMax()),
+                        inbound);
+    }
+
+    /** So much at a time: however much a client sends, peers, timers and other clients come between its reads. */
+    public static RecvByteBufAllocator readSizes() {
+        return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
+    }
+
+    /** Where it listens. */
+    public InetSocketAddress address() {
+        return listener.address();
+    }
+
+    /** Stops listening and closes all connections, once; not to be called on the event loop. */
+    public void close() {
+        if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+
+    private HelloReply judge(Hello hello) {
+        String objection = connections <= limits.connectionsMax()
+                ? null
+                : "the node has reached its limit of " + limits.connectionsMax()
+                        + " client connections (limits.connectionsMax)";
+        return doorkeeper.judgeClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
+    }
+
+    /** One connection of a client. */
+    private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
+        private final FrameDecoder decoder;
+        private final HeldReads reads = new HeldReads(this::askForTurn);
+        private final Runnable turn = this::turn;
+        private ChannelHandlerContext context;
+        private FrameGroup replies;
+        private ClientGateway.Client client;
+        private boolean pausedByGateway;
+        private boolean waitsForTurn;
+        private int requests;
+        private ClientMemory.Account memory;
+
+        Inbound(FrameDecoder decoder) {
+            this.decoder = decoder;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            context = ctx;
+            memory = network.memory().open(ctx.channel(), "client");
+            replies = new FrameGroup(ctx.channel());
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            connections++;
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            connections--;
+            if (client != null) {
+                gateway.disconnect(client);
+            }
+            replies.close();
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof HandshakeEvent.Accepted) {
+                decoder.readWrites();
+                decoder.announceGets(gateway.readPrefetch());
+                client = gateway.connect(this);
+            } else if (event instanceof HandshakeEvent.Refused refused) {
+                sparseLog.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
+            }
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, Object request) {
+            if (request instanceof SetFrame set) {
+                gateway.onRequest(client, set);
+            } else {
+                gateway.onRequest(client, (ClientRequest) request);
+            }
+            if (++requests % REQUESTS_BETWEEN_CHECKS == 0
+                    && !waitsForTurn
+                    && network.turns().isSliceOver()) {
+                waitsForTurn = true;
+                network.turns().runLater(turn);
+                readOrNot();
+            }
+        }
+
+        private void askForTurn() {
+            if (!waitsForTurn) {
+                waitsForTurn = true;
+                network.turns().run(turn);
+            }
+            if (waitsForTurn) {
+                readOrNot();
+                count();
+            }
+        }
+
+        /** Handles the requests that were held back, then those that have arrived since. */
+        private void turn() {
+            waitsForTurn = false;
+            if (memory.isClosed()) {
+                return;
+            }
+            try {
+                if (mayRead()) {
+                    decoder.resume();
+                }
+                reads.deliver();
+                if (client != null) {
+                    gateway.onReadComplete(client);
+                }
+                readOrNot();
+                count();
+            } catch (RuntimeException | Error e) {
+                exceptionCaught(context, e);
+            }
+        }
+
+        private void count() {
+            memory.hold(reads.bytes() + decoder.bufferBytes());
+        }
+
+        @Override
+        public void send(ClientReply reply) {
+            replies.add(reply);
+            closeIfUnread();
+        }
+
+        @Override
+        public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
+            replies.addWritten(requestId, nodeId, term, leaderId, index);
+            closeIfUnread();
+        }
+
+        @Override
+        public void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
+            replies.addJudgedSet(
+                    requestId,
+                    nodeId,
+                    evaluated.term(),
+                    evaluated.leader(),
+                    evaluated.index(),
+                    evaluated.verdict().timeMillis());
+            closeIfUnread();
+        }
+
+        private void closeIfUnread() {
+            count(); // One read may bring many requests for large values, and all answers come before the flush.
+            Channel channel = context.channel();
+            if (channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
+                sparseLog.warn("closed client connection {}: the client is not reading its responses", remoteAddress());
+                closeChannel();
+            }
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return context.channel().isWritable();
+        }
+
+        @Override
+        public boolean isCongested() {
+            return context.channel().bytesBeforeWritable() > limits.unreadBytesMax() / 3;
+        }
+
+        @Override
+        public void flush() {
+            replies.flush();
+        }
+
+        @Override
+        public void pauseReading() {
+            pausedByGateway = true;
+            readOrNot();
+        }
+
+        @Override
+        public void resumeReading() {
+            pausedByGateway = false;
+            askForTurn();
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+            if (ctx.channel().isWritable()) {
+                // Later: to read on from within a write could go on for ever.
+                ctx.executor().execute(this::askForTurn);
+            } else {
+                readOrNot();
+                ctx.flush();
+            }
+        }
+
+        private boolean mayRead() {
+            return !pausedByGateway && !waitsForTurn && context.channel().isWritable();
+        }
+
+        /** Only a {@link #turn} makes the decoder go on again. */
+        private void readOrNot() {
+            boolean mayRead = mayRead();
+            if (context.channel().config().isAutoRead() != mayRead) {
+                context.channel().config().setAutoRead(mayRead);
+            }
+            if (!mayRead) {
+                decoder.pause();
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof FrameException) {
+                sparseLog.warn("closed client connection {}: {}", remoteAddress(), cause.getMessage());
+            } else {
+                LOGGER.debug("client connection {} failed: {}", remoteAddress(), cause.toString());
+            }
+            closeChannel();
+        }
+
+        private Object remoteAddress() {
+            return context.channel().remoteAddress();
+        }
+
+        private void closeChannel() {
+            context.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        }
+    }
+}

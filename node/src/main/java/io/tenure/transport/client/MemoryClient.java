@@ -1,0 +1,50 @@
+package io.tenure.transport.client;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.Frames;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Transport;
+import io.tenure.transport.Network;
+
+/** A client whose connection lies in memory, with all that a {@link ClientServer} does to one. One thread, the gateway's. */
+public final class MemoryClient {
+    private final EmbeddedChannel connection;
+    private final int frameBytesMax;
+    private final ByteBuf received = Unpooled.buffer();
+
+    /** Connects to the gateway of a node that listens nowhere. */
+    public MemoryClient(NodeIdentity node, ClientGateway gateway, int valueBytesMax) {
+        frameBytesMax = Limits.clientFrameBytesMax(valueBytesMax);
+        connection = new EmbeddedChannel(new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                // With a clock that stands, no request has to wait for its turn.
+                Network network = new Network(channel.eventLoop(), Transport.best(), () -> 0, Runnable::run);
+                new ClientServer(network, node, gateway, ClientServerLimits.defaults(valueBytesMax)).accept(channel);
+            }
+        });
+    }
+
+    /** Sends a message in a frame. */
+    public void send(MessageLite message) {
+        connection.writeInbound(Frames.encode(message, connection.alloc()));
+    }
+
+    /** The next message that the node has sent, null if there is none. */
+    public <M extends MessageLite> M receive(Parser<M> parser) {
+        connection.runPendingTasks();
+        for (ByteBuf sent = connection.readOutbound(); sent != null; sent = connection.readOutbound()) {
+            received.discardReadBytes().writeBytes(sent);
+            sent.release();
+        }
+        return Frames.decode(received, parser, frameBytesMax);
+    }
+}

@@ -1,0 +1,52 @@
+package io.tenure.transport.peer;
+
+import com.google.protobuf.ByteString;
+import io.tenure.model.ByteStrings;
+import io.tenure.protocol.proto.Batch;
+import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.RepairReply;
+import io.tenure.storage.entry.Format;
+
+/** The {@link Format} that a peer must read to be sent a frame: an older program would store and acknowledge a line that it can't apply. */
+final class FrameFormat {
+    private FrameFormat() {}
+
+    /** Of a frame that this node has made. */
+    static int of(PeerFrame frame) {
+        return switch (frame.getMessageCase()) {
+            case APPEND_ENTRY -> of(frame.getAppendEntry().getBatch());
+            case INSTALL_SNAPSHOT ->
+                ofPiece(
+                        frame.getInstallSnapshot().getOffset(),
+                        frame.getInstallSnapshot().getData());
+            case REPAIR_REPLY -> {
+                RepairReply reply = frame.getRepairReply();
+                yield Math.max(of(reply.getBatch()), ofPiece(reply.getOffset(), reply.getData()));
+            }
+            default -> Format.FIRST;
+        };
+    }
+
+    private static int of(Batch batch) {
+        if (batch.getTags().isEmpty()) {
+            return Format.FIRST;
+        }
+        try {
+            return BatchCodec.decode(batch, 0, Long.MAX_VALUE).stream()
+                    .mapToInt(Format::of)
+                    .max()
+                    .orElseThrow();
+        } catch (MalformedFrameException e) {
+            throw new IllegalArgumentException("a batch that no peer could read", e);
+        }
+    }
+
+    /** No process takes a later piece of a snapshot without the first. */
+    private static int ofPiece(long offset, ByteString data) {
+        if (offset > 0) {
+            return Format.FIRST;
+        }
+        ByteStrings bytes = ByteStrings.in(data);
+        return Format.ofSnapshot(bytes.array(), bytes.offset(), bytes.end());
+    }
+}

@@ -1,0 +1,207 @@
+package io.tenure.transport.peer;
+
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.tenure.cluster.Membership;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.RedisAddresses;
+import io.tenure.protocol.AcceptHandshake;
+import io.tenure.protocol.FrameDecoder;
+import io.tenure.protocol.FrameEncoder;
+import io.tenure.protocol.FrameException;
+import io.tenure.protocol.HandshakeEvent;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.transport.HandshakeValidator;
+import io.tenure.transport.Listener;
+import io.tenure.transport.Network;
+import io.tenure.transport.RateLimitedLog;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes connections of peers, and what they send, to the core's inbox. A peer has one connection here, the newest; this
+ * node's own messages to it travel on {@link PeerLinks}. What a peer sends beyond its share of the inbox is dropped, as Raft
+ * allows.
+ */
+public final class PeerServer {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);
+
+    /** Netty would shrink its reads until one answer just fits, and need a second call whenever two come together. */
+    private static final int READ_BYTES_MIN = 1024;
+
+    private static final int READ_BYTES_MAX = 64 << 10;
+    private static final int READS_IN_A_ROW_MAX = 16;
+
+    private static final int STRANGERS_MAX = 16;
+
+    private final Network network;
+    private final Membership membership;
+    private final HandshakeValidator doorkeeper;
+    private final PeerCodec codec;
+    private final PeerInbox inbox;
+    private final IntConsumer connected;
+    private final RateLimitedLog sparseLog;
+    private final RateLimitedLog comings;
+    private final FrameEncoder encoder = new FrameEncoder();
+    private final Map<Integer, Channel> newest = new HashMap<>();
+    private Listener listener;
+    private RedisAddresses redis = RedisAddresses.NONE;
+
+    /**
+     * Makes a server that does not listen yet.
+     *
+     * @param connected is told, on the event loop, of each peer that connects; for {@link PeerLinks#reconnectNow}
+     */
+    public PeerServer(Network network, Membership membership, PeerInbox inbox, IntConsumer connected) {
+        this.network = network;
+        this.membership = membership;
+        this.doorkeeper = new HandshakeValidator(membership.self());
+        this.codec = new PeerCodec(membership.self().nodeId());
+        this.inbox = inbox;
+        this.connected = connected;
+        this.sparseLog = new RateLimitedLog(LOGGER, network.clock());
+        this.comings = new RateLimitedLog(LOGGER, network.clock());
+        membership.known().onShutOut(peer -> {
+            Channel channel = newest.get(peer);
+            if (channel != null) {
+                close(channel);
+            }
+        });
+    }
+
+    /** Has peers told where they can send Redis clients; before {@link #open}. */
+    public void announce(RedisAddresses addresses) {
+        redis = addresses;
+    }
+
+    /** Connections that may be open here at once: each peer's old and new one, and some strangers who have not said yet who they are. */
+    public static int openMax(int members) {
+        return 2 * members + STRANGERS_MAX;
+    }
+
+    /**
+     * Listens; not to be called on the event loop.
+     *
+     * @throws BindException whose message names host and port
+     */
+    public void open(HostPort bind) throws BindException {
+        int openMax = openMax(membership.peerAddresses().size());
+        listener = Listener.open(network, bind, "peers", openMax, new ChannelInitializer<SocketChannel>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                accept(channel);
+            }
+        });
+    }
+
+    /** Puts in place what handles a new connection. */
+    void accept(Channel channel) {
+        channel.config()
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
+                                .maxMessagesPerRead(READS_IN_A_ROW_MAX));
+        FrameDecoder decoder = AcceptHandshake.newDecoder();
+        int revisionBefore = membership.known().revision();
+        channel.pipeline()
+                .addLast(
+                        decoder,
+                        encoder,
+                        new AcceptHandshake(
+                                decoder,
+                                hello -> redis.addTo(doorkeeper.judgePeer(hello, membership, revisionBefore)),
+                                PeerFrame.parser(),
+                                Limits.PEER_FRAME_BYTES_MAX,
+                                Limits.HANDSHAKE_MILLIS_MAX),
+                        new Inbound());
+    }
+
+    /** Where it listens. */
+    public InetSocketAddress address() {
+        return listener.address();
+    }
+
+    /** Stops listening and closes all connections, once; not to be called on the event loop. */
+    public void close() {
+        if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+
+    /** One connection of a peer. */
+    private final class Inbound extends SimpleChannelInboundHandler<PeerFrame> {
+        private int from = -1;
+        private boolean refused;
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof HandshakeEvent.Accepted accepted) {
+                from = accepted.hello().getNodeId();
+                membership.known().formats().onHandshake(from, accepted.hello().getFormatAllowed());
+                comings.info("node {} connected from {}", from, ctx.channel().remoteAddress());
+                Channel older = newest.put(from, ctx.channel());
+                if (older != null) {
+                    close(older);
+                }
+                connected.accept(from);
+            } else if (event instanceof HandshakeEvent.Refused refused) {
+                sparseLog.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());
+            }
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, PeerFrame frame) {
+            if (refused) {
+                return; // What follows a malformed message and had been read with it.
+            }
+            try {
+                boolean taken = inbox.offer(from, codec.decode(from, frame));
+                if (!taken) {
+                    sparseLog.warn("dropped a message from node {}: it sends faster than this node can process", from);
+                }
+            } catch (MalformedFrameException e) {
+                refused = true;
+                sparseLog.warn("closed the connection from node {}: {}", from, e.getMessage());
+                close(ctx.channel());
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            if (from >= 0 && newest.remove(from, ctx.channel())) {
+                comings.info("node {} disconnected", from);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            String who = from >= 0 ? "node " + from : "an unknown peer";
+            if (cause instanceof FrameException) {
+                sparseLog.warn("closed the connection of {} from {}: {}", who, remote(ctx), cause.getMessage());
+            } else {
+                LOGGER.debug("the connection of {} from {} failed: {}", who, remote(ctx), cause.toString());
+            }
+            close(ctx.channel());
+        }
+    }
+
+    private static Object remote(ChannelHandlerContext ctx) {
+        return ctx.channel().remoteAddress();
+    }
+
+    private static void close(Channel channel) {
+        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+}

@@ -1,0 +1,107 @@
+package io.tenure.transport.peer;
+
+import static io.tenure.transport.peer.FieldChecks.atLeast;
+import static io.tenure.transport.peer.FieldChecks.index;
+import static io.tenure.transport.peer.FieldChecks.malformed;
+import static io.tenure.transport.peer.FieldChecks.term;
+
+import io.tenure.cluster.Ping;
+import io.tenure.cluster.Pong;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.AppendEntry;
+import io.tenure.protocol.proto.ReadIndex;
+import io.tenure.protocol.proto.ReadIndexReply;
+import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.raft.Message;
+import io.tenure.raft.PeerMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What lets followers answer reads, and pings, which look like it; as frames and back, as {@link PeerCodec}. */
+final class ReadIndexCodec {
+    private static final long NANOS_PER_MICRO = 1000;
+
+    private ReadIndexCodec() {}
+
+    /** For a node that knows no pings, a question of a term that is over: it says at once that it does not lead. */
+    static ReadIndex encode(Ping ping) {
+        return ReadIndex.newBuilder().setNumber(ping.number()).setPing(true).build();
+    }
+
+    static ReadIndexReply encode(Pong pong) {
+        ReadIndexReply.Builder reply =
+                ReadIndexReply.newBuilder().setNumber(pong.number()).setPong(true);
+        pong.roundTrips()
+                .forEach(each -> reply.addRoundTrips(
+                        RoundTrip.newBuilder().setNodeId(each.peer()).setMicros(each.nanos() / NANOS_PER_MICRO)));
+        return reply.build();
+    }
+
+    private static Pong pong(ReadIndexReply reply) throws MalformedFrameException {
+        String what = "ReadIndexReply";
+        if (reply.getRoundTripsCount() > Limits.ROUND_TRIPS_MAX) {
+            throw malformed(what, reply.getRoundTripsCount() + " round trips; at most " + Limits.ROUND_TRIPS_MAX);
+        }
+        List<Pong.RoundTrip> roundTrips = new ArrayList<>();
+        for (RoundTrip each : reply.getRoundTripsList()) {
+            atLeast(what, "micros", each.getMicros(), 0);
+            long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
+            roundTrips.add(new Pong.RoundTrip(each.getNodeId(), micros * NANOS_PER_MICRO));
+        }
+        return new Pong(reply.getNumber(), roundTrips);
+    }
+
+    static ReadIndex encode(Message.ReadIndex question) {
+        return ReadIndex.newBuilder()
+                .setTerm(question.term())
+                .setNumber(question.number())
+                .build();
+    }
+
+    static PeerMessage decode(ReadIndex question) throws MalformedFrameException {
+        String what = "ReadIndex";
+        term(what, question.getTerm());
+        atLeast(what, "number", question.getNumber(), 1);
+        return question.getPing()
+                ? new Ping(question.getNumber())
+                : new Message.ReadIndex(question.getTerm(), question.getNumber());
+    }
+
+    static ReadIndexReply encode(Message.ReadIndexReply reply) {
+        return ReadIndexReply.newBuilder()
+                .setTerm(reply.term())
+                .setNumber(reply.number())
+                .setReadIndex(reply.index())
+                .build();
+    }
+
+    static PeerMessage decode(ReadIndexReply reply) throws MalformedFrameException {
+        String what = "ReadIndexReply";
+        // Who has never seen a term may be asked by mistake.
+        term(what, "term", reply.getTerm(), -1);
+        atLeast(what, "number", reply.getNumber(), 1);
+        if (reply.getPong()) {
+            return pong(reply);
+        }
+        if (reply.getReadIndex() == -1) {
+            return Message.ReadIndexReply.refusal(reply.getTerm(), reply.getNumber());
+        }
+        index(what, "read_index", reply.getReadIndex());
+        return new Message.ReadIndexReply(reply.getTerm(), reply.getNumber(), reply.getReadIndex());
+    }
+
+    /** The echo in a message of a leader, or null. */
+    static Message.Echo echoIn(AppendEntry append) throws MalformedFrameException {
+        String what = "AppendEntry";
+        if (append.getEchoStamp() == 0) {
+            return null;
+        }
+        atLeast(what, "echo_stamp", append.getEchoStamp(), 1);
+        index(what, "echo_commit", append.getEchoCommit());
+        if (append.getEchoCommit() < append.getLeaderCommit()) {
+            throw malformed(
+                    what, "echo_commit " + append.getEchoCommit() + " below leader_commit " + append.getLeaderCommit());
+        }
+        return new Message.Echo(append.getEchoStamp(), append.getEchoCommit());
+    }
+}

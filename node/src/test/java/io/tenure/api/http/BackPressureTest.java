@@ -1,0 +1,155 @@
+package io.tenure.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Many connections with large values, and a budget of 32 MiB, as in a node with a heap of 256 MiB. */
+final class BackPressureTest {
+    private static final int CONNECTIONS = 40;
+    private static final int VALUE_BYTES = 1 << 20;
+
+    /** So many values, with what is around them, fit into an eighth of the budget. */
+    private static final int VALUES_PER_QUOTA = 3;
+
+    private static final KeyVersion VERSION = KeyVersion.newBuilder()
+            .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+            .build();
+    private static final Result FOUND = new Result.FoundMany(0, 1, List.of(VERSION));
+
+    private final Network node = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private final Network http =
+            Network.open(Thread::new, System::nanoTime, Runnable::run, new ClientMemory(32 << 20, System::nanoTime));
+    private final Serving serving = new Serving(node, null, null, () -> false, () -> 1);
+    private final Quotas quotas = new Quotas(http);
+
+    @AfterEach
+    void close() {
+        node.close();
+        http.close();
+    }
+
+    private ConnectionMemory connect() {
+        return new ConnectionMemory(http, http.memory().open(new EmbeddedChannel(), "HTTP"));
+    }
+
+    private <T> T onHttpThread(Callable<T> work) throws Exception {
+        return http.loop().submit(work).get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void resultsThatDoNotFitAreDroppedAndReadAgain() throws Exception {
+        AtomicInteger reads = new AtomicInteger();
+        List<CompletableFuture<Result>> results = new ArrayList<>();
+        onHttpThread(() -> {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                ConnectionMemory memory = connect();
+                results.add(new NodeCalls(http, quotas, memory)
+                        .read(serving, forwarder -> {
+                            reads.incrementAndGet();
+                            return CompletableFuture.completedFuture(FOUND);
+                        })
+                        .whenComplete((result, thrown) -> memory.endTransfer()));
+            }
+            // The HTTP thread is busy while all results arrive.
+            ClusterWithPorts.await("all reads", () -> reads.get() == CONNECTIONS);
+            return node.loop().submit(() -> {}).sync();
+        });
+
+        for (CompletableFuture<Result> result : results) {
+            assertThat(result.get(30, TimeUnit.SECONDS)).isSameAs(FOUND);
+        }
+        assertThat(reads).hasValue(2 * CONNECTIONS - VALUES_PER_QUOTA);
+    }
+
+    @Test
+    void aBurstOfReadsReachesTheNodeInPortions() throws Exception {
+        int portion = 64;
+        List<CompletableFuture<Result>> started = new CopyOnWriteArrayList<>();
+        onHttpThread(() -> {
+            List<CompletableFuture<Result>> results = new ArrayList<>();
+            for (int i = 0; i < 2 * portion; i++) {
+                results.add(new NodeCalls(http, quotas, connect()).read(serving, forwarder -> startCall(started)));
+            }
+            return results;
+        });
+        ClusterWithPorts.await("the first reads", () -> started.size() == portion);
+
+        started.get(0).complete(FOUND);
+        ClusterWithPorts.await("one more read", () -> started.size() == portion + 1);
+    }
+
+    private static CompletableFuture<Result> startCall(List<CompletableFuture<Result>> started) {
+        CompletableFuture<Result> call = new CompletableFuture<>();
+        started.add(call);
+        return call;
+    }
+
+    @Test
+    void writesWaitForMemoryAndAreNotStartedForClosedConnections() throws Exception {
+        List<CompletableFuture<Result>> started = new CopyOnWriteArrayList<>();
+        List<ConnectionMemory> connections = new ArrayList<>();
+        List<CompletableFuture<Result>> results = new ArrayList<>();
+        onHttpThread(() -> {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                connections.add(connect());
+                results.add(new NodeCalls(http, quotas, connections.get(i))
+                        .write(serving, VALUE_BYTES, forwarder -> startCall(started)));
+            }
+            connections.subList(0, CONNECTIONS - 1).forEach(ConnectionMemory::close);
+            return null;
+        });
+        ClusterWithPorts.await("the first writes", () -> started.size() == VALUES_PER_QUOTA);
+        assertThat(results.subList(VALUES_PER_QUOTA, CONNECTIONS - 1))
+                .allMatch(CompletableFuture::isCompletedExceptionally);
+
+        started.get(0).complete(new Result.Written(0, 1, 1));
+        ClusterWithPorts.await("the last write", () -> started.size() == VALUES_PER_QUOTA + 1);
+        Result last = new Result.Written(0, 1, 2);
+        started.get(VALUES_PER_QUOTA).complete(last);
+        assertThat(results.get(CONNECTIONS - 1).get(30, TimeUnit.SECONDS)).isSameAs(last);
+    }
+
+    @Test
+    void aFailedConditionComesWithoutItsKeyIfThatDoesNotFit() throws Exception {
+        Result failed = new Result.Judged(
+                0, 1, 1, TransactionReply.newBuilder().setFailedKey(VERSION).build());
+        quotas.results(VALUE_BYTES).take(4L * VALUE_BYTES);
+
+        Result result = onHttpThread(() -> new NodeCalls(http, quotas, connect())
+                        .write(serving, 0, forwarder -> CompletableFuture.completedFuture(failed)))
+                .get(30, TimeUnit.SECONDS);
+
+        assertThat(((Result.Judged) result).reply())
+                .isEqualTo(TransactionReply.newBuilder().setForgotten(true).build());
+    }
+
+    @Test
+    void aStalledDownloadGivesUpItsQuotaAndCountsAgainstTheBudget() throws Exception {
+        ConnectionMemory stalled = onHttpThread(this::connect);
+        CompletableFuture<Quota.Reservation> next = onHttpThread(() -> {
+            stalled.beginTransfer(quotas.downloads().take(VALUE_BYTES));
+            stalled.holdResponse(48L * VALUE_BYTES);
+            return connect().reserve(quotas.downloads(), VALUE_BYTES);
+        });
+
+        assertThat(next.get(30, TimeUnit.SECONDS).bytes()).isEqualTo(VALUE_BYTES);
+        assertThat(stalled.isClosed()).isTrue();
+    }
+}

@@ -1,0 +1,60 @@
+package io.tenure.api.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tenure.fuzz.Choices;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Bytes on a connection of an HTTP client; the first says in pieces of what size they arrive. The same requests are read however the
+ * bytes are split, no body exceeds the limit, and bad input causes nothing but a refusal.
+ */
+public final class HttpPortTarget {
+    private static final int BODY_BYTES_MAX = 64;
+
+    private HttpPortTarget() {}
+
+    /** Runs it. */
+    public static void run(byte[] input) {
+        Choices choices = Choices.of(input);
+        int pieceBytes = 1 + choices.below(256);
+        byte[] sent = choices.rest();
+        List<String> whole = read(sent, Math.max(1, sent.length));
+        List<String> split = read(sent, pieceBytes);
+        if (!whole.equals(split)) {
+            throw new AssertionError("in pieces of " + pieceBytes + " it reads " + split + ", and not " + whole);
+        }
+    }
+
+    private static List<String> read(byte[] sent, int pieceBytes) {
+        List<String> requests = new ArrayList<>();
+        RequestReader reader = new RequestReader(BODY_BYTES_MAX);
+        ByteBuf in = Unpooled.buffer();
+        try {
+            for (int from = 0; from < sent.length; from += pieceBytes) {
+                in.writeBytes(sent, from, Math.min(pieceBytes, sent.length - from));
+                while (reader.readHead(in) && reader.readBody(in)) {
+                    requests.add(describe(reader.request()));
+                    reader = new RequestReader(BODY_BYTES_MAX);
+                }
+            }
+        } catch (HttpException e) {
+            requests.add("refused with " + e.response().status());
+        }
+        return requests;
+    }
+
+    private static String describe(Request request) {
+        if (request.body().size() > BODY_BYTES_MAX) {
+            throw new AssertionError("a body of " + request.body().size() + " bytes");
+        }
+        String text = request.withBody(ByteString.EMPTY) + " " + request.body().toStringUtf8();
+        try {
+            return text + new Preconditions(request).alternatives(ByteString.EMPTY) + request.span();
+        } catch (HttpException e) {
+            return text + e.getMessage();
+        }
+    }
+}

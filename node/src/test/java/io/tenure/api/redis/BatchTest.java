@@ -1,0 +1,120 @@
+package io.tenure.api.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.Results;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.InlineWords;
+import io.tenure.api.redis.resp.ProtocolException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.TransactionReply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What commands are told when the answer to their request is lost, or there is none. */
+final class BatchTest {
+    private static final String LOST = "-UNKNOWN done, but its answer is lost";
+
+    private static List<String> answers(Result result, String... commands) throws ProtocolException {
+        Session session = Planning.session(false);
+        Batch batch = new Batch(session);
+        for (String command : commands) {
+            Request request = new Request(InlineWords.of(command).toArray(byte[][]::new));
+            assertThat(batch.add((Plan) Planning.plan(session, request))).isTrue();
+        }
+        List<String> answers = new ArrayList<>();
+        batch.answer(result, reply -> answers.add(Planning.written(reply, false).strip()));
+        return answers;
+    }
+
+    private static Result forgotten(boolean changed) {
+        return new Result.Judged(
+                0,
+                1,
+                5,
+                TransactionReply.newBuilder()
+                        .setHeld(true)
+                        .setChanged(changed)
+                        .setForgotten(true)
+                        .build());
+    }
+
+    private static Result failed(Result.Failure failure, Outcome refusal) {
+        return new Result.Failed(failure, 0, 1, "why", null, refusal);
+    }
+
+    @Test
+    void afterALostAnswerNothingIsMadeUp() throws Exception {
+        assertThat(answers(
+                        forgotten(true),
+                        "SET a 1",
+                        "INCR n",
+                        "GET a",
+                        "SETNX b 1",
+                        "DEL a",
+                        "EXPIRE a 5",
+                        "MSET a 1 b 2",
+                        "PING"))
+                .containsExactly("+OK", LOST, LOST, LOST, LOST, LOST, "+OK", "+PONG");
+        assertThat(answers(forgotten(true), "MULTI", "SET a 1", "INCR n", "EXEC"))
+                .endsWith("*2\r\n+OK\r\n" + LOST);
+        assertThat(answers(forgotten(true), "DEL a b")).containsExactly(LOST);
+    }
+
+    @Test
+    void aLoneLockLearnsWhetherItIsTaken() throws Exception {
+        assertThat(answers(forgotten(true), "SET lock me NX PX 100")).containsExactly("+OK");
+        assertThat(answers(forgotten(false), "SET lock me NX PX 100")).containsExactly("$-1");
+        assertThat(answers(forgotten(true), "DELEX lock IFEQ me")).containsExactly(":1");
+        assertThat(answers(forgotten(false), "MSETNX a 1 b 2")).containsExactly(":0");
+        assertThat(answers(forgotten(true), "PEXPIRE lock 100")).containsExactly(":1");
+        assertThat(answers(forgotten(false), "PEXPIRE lock 100"))
+                .as("absent, or the same deadline")
+                .containsExactly(LOST);
+    }
+
+    @Test
+    void aWatchThatWasPassedOverAbortsItsTransaction() {
+        Session session = Planning.session(false);
+        List<Request> requests = new ArrayList<>();
+        String said = RespClient.encode("WATCH", "k".repeat(65)) + "MULTI\nSET a 1\nEXEC\n";
+        RedisPortTarget.read(said.getBytes(StandardCharsets.UTF_8), 1, requests);
+
+        List<Plan> plans = requests.stream()
+                .map(request -> (Plan) Planning.plan(session, request))
+                .toList();
+
+        assertThat(plans).noneMatch(Plan::needsData);
+        assertThat(plans.get(3).reply(Results.NONE)).isEqualTo(Reply.NULL_ARRAY);
+    }
+
+    @Test
+    void theFirstWordSaysWhetherItMayBeSentAgain() throws Exception {
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.NOT_LEADER), "INCR n"))
+                .containsExactly("-CLUSTERDOWN no leader; why");
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.BUSY), "INCR n"))
+                .containsExactly("-TRYAGAIN too many requests in flight; why");
+        assertThat(answers(failed(Result.Failure.NOT_DONE, Outcome.DISK_FULL), "INCR n"))
+                .containsExactly("-MISCONF why");
+        String unknown = "-UNKNOWN may or may not have taken effect; why";
+        assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.DISK_FULL), "GET n", "INCR n", "WAIT 1 0"))
+                .containsExactly(unknown, unknown, ":0");
+        assertThat(answers(failed(Result.Failure.UNKNOWN, Outcome.UNKNOWN), "TTL n"))
+                .containsExactly("-TRYAGAIN a node is slow or unreachable; why");
+    }
+
+    @Test
+    void aTimeoutBlamesAMissingLeaderOnlyIfTheNodeKnowsNone() {
+        Result.Failed timeout = new Result.Failed(Result.Failure.NOT_DONE, -1, -1, "why", null);
+        assertThat(CommandException.of(Planning.session(false, 1), timeout))
+                .hasMessage("TRYAGAIN a node is slow or unreachable; why");
+        assertThat(CommandException.of(Planning.session(false, -1), timeout)).hasMessage("CLUSTERDOWN no leader; why");
+    }
+}

@@ -1,0 +1,101 @@
+package io.tenure.api.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tenure.api.redis.command.RedisLimits;
+import io.tenure.api.redis.command.RedisNode;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.cluster.ClusterView;
+import io.tenure.cluster.RedisAddresses;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.NodeStatus;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Role;
+import io.tenure.transport.Network;
+import io.tenure.transport.client.ClientServerLimits;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Sessions of a listener that has no node behind it: commands can be planned and answered, but not sent. */
+final class Planning {
+    static final int VALUE_BYTES_MAX = 1024;
+
+    private Planning() {}
+
+    static Session session(boolean isCluster) {
+        return session(isCluster, 0);
+    }
+
+    /** Of a node that knows this leader, or none if it is -1. */
+    static Session session(boolean isCluster, int leader) {
+        RedisPort port = port(new Network(null, Transport.NIO, () -> 1, Runnable::run), isCluster, leader);
+        Session session = new Session(port, 1, "127.0.0.1:2");
+        session.countMemoryIn(new NoBuffers());
+        return session;
+    }
+
+    static RedisPort port(Network network, boolean isCluster, int leader) {
+        HostPort address = new HostPort("127.0.0.1", 1);
+        NodeStatus status =
+                new NodeStatus(Role.LEADER, 1, leader, true, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
+        RedisNode node = new RedisNode(
+                network,
+                new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
+                null,
+                null,
+                () -> status,
+                member -> RedisAddresses.NONE,
+                () -> 1,
+                () -> 0);
+        RedisLimits limits = new RedisLimits(ClientServerLimits.defaults(VALUE_BYTES_MAX), 1000, 0);
+        return new RedisPort(node, limits, isCluster, address);
+    }
+
+    /** Plans a command to the end. */
+    static Task plan(Session session, Request request) {
+        Task task = session.port().commands().plan(session, request);
+        while (task instanceof Task.Unfinished unfinished) {
+            task = unfinished.planMore();
+        }
+        return task;
+    }
+
+    static String written(Reply reply, boolean resp3) {
+        ByteBuf out = Unpooled.buffer();
+        write(reply, out, resp3);
+        return out.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    private static void write(Reply reply, ByteBuf out, boolean resp3) {
+        reply.writeStart(out, resp3);
+        reply.parts().forEach(part -> write(part, out, resp3));
+    }
+
+    private static final class NoBuffers implements Session.Memory {
+        @Override
+        public void recount() {
+            // There is no budget.
+        }
+
+        @Override
+        public long inputBytes() {
+            return 0;
+        }
+
+        @Override
+        public long outputBytes() {
+            return 0;
+        }
+
+        @Override
+        public long totalBytes() {
+            return 0;
+        }
+    }
+}

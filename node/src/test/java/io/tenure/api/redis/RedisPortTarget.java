@@ -1,0 +1,101 @@
+package io.tenure.api.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tenure.api.redis.command.Glob;
+import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.Results;
+import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.ProtocolException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.resp.RequestReader;
+import io.tenure.fuzz.Choices;
+import io.tenure.protocol.proto.StepReply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Bytes on a connection of a Redis client: the first says which listener it is, the second in pieces of what size they come. The
+ * same commands are read however they are cut; each gets a plan; and no error is more than a line.
+ */
+public final class RedisPortTarget {
+    /** Jobs that need no node. */
+    private static final Set<String> IN_TURN =
+            Set.of("hello", "reset", "quit", "subscribe", "psubscribe", "unsubscribe", "punsubscribe");
+
+    private RedisPortTarget() {}
+
+    /** Runs it. */
+    public static void run(byte[] input) {
+        Choices choices = Choices.of(input);
+        Session session = Planning.session(choices.below(2) == 1);
+        int pieceBytes = 1 + choices.below(256);
+        byte[] said = choices.rest();
+        List<Request> requests = new ArrayList<>();
+        List<String> whole = read(said, Math.max(1, said.length), requests);
+        if (!whole.equals(read(said, pieceBytes, new ArrayList<>()))) {
+            throw new AssertionError("other commands in pieces of " + pieceBytes + " than " + whole);
+        }
+        for (Request request : requests) {
+            Reply reply = answer(session, request);
+            String text = Planning.written(reply, session.isResp3);
+            if (reply instanceof Reply.Failure
+                    && (text.indexOf('\n') != text.length() - 1 || text.indexOf('\r') != text.length() - 2)) {
+                throw new AssertionError("an error of several lines: " + text);
+            }
+        }
+    }
+
+    /** Each command with its words, then why reading ended, if it did. */
+    public static List<String> read(byte[] said, int pieceBytes, List<Request> requests) {
+        RequestReader reader = new RequestReader(64, 256);
+        ByteBuf in = Unpooled.buffer();
+        List<String> told = new ArrayList<>();
+        try {
+            for (int from = 0; from < said.length; from += pieceBytes) {
+                in.discardReadBytes().writeBytes(said, from, Math.min(pieceBytes, said.length - from));
+                for (Request request = next(reader, in); request != null; request = next(reader, in)) {
+                    requests.add(request);
+                    told.add(
+                            request.refusal() != null
+                                    ? request.refusal()
+                                    : request.from(0).stream()
+                                            .map(word -> word.toString(StandardCharsets.ISO_8859_1))
+                                            .collect(Collectors.joining("|")));
+                }
+            }
+        } catch (ProtocolException e) {
+            told.add(e.getMessage());
+        }
+        return told;
+    }
+
+    private static Request next(RequestReader reader, ByteBuf in) throws ProtocolException {
+        Request request = reader.next(in);
+        while (request == null && reader.isPaused()) {
+            request = reader.next(in);
+        }
+        return request;
+    }
+
+    private static Reply answer(Session session, Request request) {
+        new Glob(request.bytes(request.count() - 1)).filter(request.from(0));
+        Task task = Planning.plan(session, request);
+        if (task instanceof Plan plan) {
+            return plan.reply(
+                    new Results(Collections.nCopies(plan.steps().size(), StepReply.getDefaultInstance()), null, 0));
+        }
+        try {
+            return IN_TURN.contains(request.word(0)) ? ((Task.Job) task).run().join() : Reply.OK;
+        } catch (CommandException e) {
+            return e.reply();
+        }
+    }
+}

@@ -1,0 +1,508 @@
+package io.tenure.api.redis;
+
+import static io.tenure.api.redis.Dialogue.column;
+import static io.tenure.api.redis.Dialogue.play;
+import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.api.redis.command.Sha1;
+import io.tenure.client.Versioned;
+import io.tenure.server.ClusterWithPorts;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands over sockets, at a cluster of three. */
+@Tag("slow")
+final class RedisPortTest {
+    /** Commands with the beginnings of their answers. Each of them may stand in a transaction. */
+    private static final String STRINGS = """
+            GET a | nil
+            SET a 1 XX | nil
+            SET a 1 NX | +OK
+            SET a 2 NX GET | "1"
+            SET a 3 IFEQ 2 | nil
+            SET a 3 IFEQ 1 | +OK
+            SET a 3 NX XX | -ERR syntax error
+            SET a 3 EX 0 | -ERR invalid expire time in 'set' command
+            SETNX a 4 | :0
+            GETSET a 9223372036854775806 | "3"
+            INCR a | :9223372036854775807
+            INCR a | -ERR increment or decrement would overflow
+            DECRBY n 5 | :-5
+            APPEND n x | :3
+            INCR n | -ERR value is not an integer or out of range
+            INCRBYFLOAT n 1 | -ERR value is not a valid float
+            INCRBYFLOAT f 1.50 | "1.5"
+            STRLEN n | :3
+            MSETNX b 1 n 2 | :0
+            MSETNX n 2 b 1 | :0
+            MSETNX b 1 c 2 | :1
+            MSETNX b 1 d 2 | :0
+            MGET b c d n | ["1", "2", nil, "-5x"]
+            MSET b 1 c | -ERR wrong number of arguments for 'mset' command
+            EXISTS b b d | :2
+            TYPE b | +string
+            DEL b b d | :1
+            TYPE b | +none
+            GETDEL c | "2"
+            DELEX f IFEQ 2 | :0
+            DELIFEQ f 1.5 | :1
+            SET "\\xff\\x00" "\\xac\\xed\\r\\n" | +OK
+            STRLEN "\\xff\\x00" | :4
+            TTL c | :-2
+            TTL a | :-1
+            EXPIRE c 1000 | :0
+            EXPIRE a 1000 XX | :0
+            EXPIRE a 1000 GT | :0
+            EXPIRE a 1000 NX | :1
+            EXPIRE a 2000 NX | :0
+            EXPIRE a 2000 LT | :0
+            EXPIRE a 500 GT | :0
+            EXPIRE a 2999 XX GT | :1
+            SET a 5 KEEPTTL | +OK
+            TTL a | :29
+            EXPIRE a 199 LT | :1
+            GETEX a | "5"
+            PTTL a | :19
+            PERSIST a | :1
+            PERSIST a | :0
+            GETEX a EXAT 4102444850 | "5"
+            EXPIRETIME a | :41024448
+            SET a 6 | +OK
+            TTL a | :-1
+            PEXPIREAT a 1 | :1
+            EXISTS a | :0
+            SETEX a 100 me | +OK
+            EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 799000 | :1
+            TTL a | :79
+            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
+            EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
+            EVAL "return 1" 0 | -NOPERM Tenure runs no Lua
+            EVALSHA 0000 1 a me | -NOSCRIPT
+            PING | +PONG
+            """;
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterWithPorts cluster;
+
+    private final List<RespClient> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = new ClusterWithPorts(folder, 3, RedisRule.SETTINGS);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        assertThat(connect(cluster.redisPort(cluster.follower())).call("FLUSHALL"))
+                .isEqualTo("+OK");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (RespClient client : clients) {
+            client.close();
+        }
+    }
+
+    private RespClient connect(int port) throws IOException {
+        clients.add(new RespClient(port));
+        return clients.get(clients.size() - 1);
+    }
+
+    private RespClient atFollower() throws IOException {
+        return connect(cluster.redisPort(cluster.follower()));
+    }
+
+    @Test
+    void commandsOneByOneAtTheLeader() throws IOException {
+        play(connect(cluster.redisPort(cluster.leader())), STRINGS);
+    }
+
+    @Test
+    void commandsOneByOneAtAFollower() throws IOException {
+        play(atFollower(), STRINGS);
+    }
+
+    @Test
+    void commandsInAPipeline() throws IOException {
+        playAtOnce(atFollower(), STRINGS);
+    }
+
+    @Test
+    void commandsInATransactionAreOneLineOfTheLog() throws IOException {
+        RespClient client = atFollower();
+        int linesBefore = cluster.log(cluster.leader()).size();
+        play(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
+
+        assertThat(client.call("EXEC")).containsSubsequence(column(STRINGS, 1));
+        assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
+        assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
+                .containsExactly(linesBefore + 1L);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ruleHolds(RedisRule rule, @TempDir Path other) throws Exception {
+        rule.check(cluster, other);
+    }
+
+    @Test
+    void aValueThatIsTooLargeIsRefused() throws IOException {
+        RespClient client = atFollower();
+        assertThat(client.call("SET", "large", "v".repeat(64 << 10))).isEqualTo("+OK");
+        assertThat(client.call("SET", "large", "v".repeat(1 << 20))).startsWith("-ERR a value of 1048576 bytes");
+        assertThat(client.call("STRLEN", "large")).isEqualTo(":65536");
+    }
+
+    @Test
+    void aLongPipelineIsAnsweredInOrderThoughItIsReadOnlyAtItsEnd() throws IOException {
+        RespClient client = atFollower();
+        String value = "v".repeat(1000);
+        int pairs = 10_000;
+        client.call("SET", "large", value);
+        client.send((RespClient.encode("INCR", "n") + RespClient.encode("GET", "large")).repeat(pairs));
+        client.endOutput();
+        for (int i = 1; i <= pairs; i++) {
+            assertThat(client.read() + client.read()).isEqualTo(":" + i + '"' + value + '"');
+        }
+        assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void aClientThatHasClosedItsOutputGetsRepliesThatOverflowTheSocket() throws Exception {
+        RespClient client = atFollower();
+        RespClient other = atFollower();
+        String value = "v".repeat(64 << 10);
+        client.call("SET", "large", value);
+        // The first write delays the replies until the node has seen the end of the input.
+        client.send("DEL absent\nDBSIZE\n" + "GET large\n".repeat(150) + "DBSIZE\nSET done 1\n");
+        client.endOutput();
+        ClusterWithPorts.await(
+                "the last command", () -> other.call("EXISTS", "done").equals(":1"));
+
+        assertThat(client.read() + client.read()).isEqualTo(":0:1");
+        for (int i = 0; i < 150; i++) {
+            assertThat(client.read()).hasSize(value.length() + 2);
+        }
+    }
+
+    @Test
+    void scansFindEveryKeyOnceAndOneDelTakesThemAll() throws IOException {
+        RespClient client = atFollower();
+        List<String> keys =
+                IntStream.range(0, 2500).mapToObj(i -> "user:" + i).sorted().toList();
+        playAtOnce(
+                client,
+                keys.stream().map(key -> "SET " + key + " v | +OK\n").collect(Collectors.joining()) + "SET z v | +OK");
+
+        List<String> found = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<String> page = List.of(client.call("SCAN", cursor, "MATCH", "user:*", "COUNT", "700")
+                    .split("[\\[\\]\", ]+", 0));
+            cursor = page.get(1);
+            found.addAll(page.subList(2, page.size()));
+        } while (!cursor.equals("0"));
+
+        assertThat(found).isEqualTo(keys);
+        play(client, """
+                DBSIZE | :2501
+                KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
+                SCAN 17 | -ERR invalid cursor
+                SCAN 0 TYPE list | ["0", []]
+                MGET %1$s | -ERR a read of 2500 keys; at most 1000
+                DEL absent %1$s | :2500
+                KEYS * | ["z"]
+                """.formatted(String.join(" ", keys)));
+    }
+
+    @Test
+    void whatClientsSendWhenTheyConnect() throws IOException {
+        RespClient client = atFollower();
+        playAtOnce(client, """
+                HELLO 4 | -NOPROTO
+                CONFIG GET appendonly | ["appendonly", "yes"]
+                SUBSCRIBE news | ["subscribe", "news", :1]
+                GET a | -ERR Can't execute 'get'
+                UNSUBSCRIBE | ["unsubscribe", "news", :0]
+                HELLO 3 AUTH default any SETNAME app | {"server", "redis", "version", "7.2.0", "proto", :3, "id", :
+                CONFIG GET appendonly | {"appendonly", "yes"}
+                CLIENT GETNAME | "app"
+                CLIENT SETNAME "a b" | -ERR Client names
+                CLIENT MAINT_NOTIFICATIONS ON | -ERR unknown subcommand 'MAINT_NOTIFICATIONS'
+                "x\\r\\n+OK" | -ERR unknown command 'x??+OK'
+                SELECT 1 | -ERR DB index is out of range
+                SELECT 0 | +OK
+                INFO replication | "txt:# Replication
+                COMMAND INFO mset | [["mset", :-3, [+write], :1, :-1, :2,
+                CLUSTER SLOTS | -ERR This instance has cluster support disabled
+                SET a 1 | +OK
+                WAIT 1 0 | :1
+                WAIT 5 20000 | :2
+                RESET | +RESET
+                CLIENT GETNAME | nil
+                QUIT | +OK
+                """);
+        assertThatThrownBy(client::read).isInstanceOf(EOFException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", "SELECT -1", "SELECT one", "SELECT", "SELECT 1 2"})
+    void afterAFailedSelectNoCommandTouchesKeys(String select) throws IOException {
+        String script = """
+                SET a 1 | +OK
+                %s | -ERR
+                GET a | -NOPERM SELECT failed
+                SET a 2 | -NOPERM
+                DEL a | -NOPERM
+                FLUSHDB | -NOPERM
+                FLUSHALL | -NOPERM
+                KEYS * | -NOPERM
+                SCAN 0 | -NOPERM
+                DBSIZE | -NOPERM
+                EVALSHA 0000 1 a me | -NOPERM
+                WATCH a | -NOPERM
+                UNWATCH | +OK
+                PING | +PONG
+                HELLO 2 | ["server"
+                MULTI | +OK
+                SET a 2 | -NOPERM
+                SELECT 0 | +QUEUED
+                EXEC | -EXECABORT
+                GET a | -NOPERM
+                SELECT 0 | +OK
+                GET a | "1"
+                SELECT 1 | -ERR
+                RESET | +RESET
+                GET a | "1"
+                """.formatted(select);
+        play(connect(cluster.clusterPort(cluster.leader())), script);
+        playAtOnce(atFollower(), script);
+    }
+
+    @Test
+    void aSelectInATransactionCountsOnceItIsExecuted() throws IOException {
+        playAtOnce(atFollower(), """
+                MULTI | +OK
+                SELECT 1 | +QUEUED
+                DISCARD | +OK
+                MULTI | +OK
+                SET a 1 | +QUEUED
+                SELECT 1 | +QUEUED
+                SET a 2 | +QUEUED
+                EXEC | [+OK, -ERR DB index is out of range, -NOPERM SELECT failed
+                FLUSHDB | -NOPERM
+                MULTI | +OK
+                SELECT 0 | +QUEUED
+                GET a | +QUEUED
+                EXEC | [+OK, "1"]
+                GET a | "1"
+                """);
+    }
+
+    @Test
+    void anAbortedExecChangesNothing() throws IOException {
+        String script = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
+        String other = script + ";";
+        String queue = """
+                MULTI | +OK
+                CLIENT SETNAME changed | +QUEUED
+                CLIENT CAPA redirect | +QUEUED
+                SCRIPT FLUSH | +QUEUED
+                EVAL "%s" 1 a me | +QUEUED
+                SELECT 1 | +QUEUED
+                """.formatted(other);
+        String exists = "SCRIPT EXISTS %s %s | "
+                .formatted(
+                        Sha1.of(script.getBytes(StandardCharsets.UTF_8)),
+                        Sha1.of(other.getBytes(StandardCharsets.UTF_8)));
+        String unchanged = "CLIENT GETNAME | nil\nSET w 1 | +OK\n" + exists + "[:1, :0]";
+        RespClient client = atFollower();
+        play(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"");
+
+        playAtOnce(client, "WATCH w | +OK\nSET w 1 | +OK\n" + queue + "EXEC | nil\n" + unchanged);
+        playAtOnce(client, queue + "CLIENT LIST | +QUEUED\nEXEC | -EXECABORT\n" + unchanged);
+        playAtOnce(
+                client,
+                queue + "SELECT 0 | +QUEUED\nGET " + "k".repeat(4097) + " | +QUEUED\nEXEC | -ERR\n" + unchanged);
+        playAtOnce(client, queue + "EXEC | [+OK\nCLIENT GETNAME | \"changed\"\n" + exists + "[:0, :1]");
+    }
+
+    @Test
+    void optionsAreObeyedOrRefused() throws IOException {
+        RespClient subscriber = connect(cluster.clusterPort(cluster.leader()));
+        String id = subscriber.call("CLIENT", "ID").substring(1);
+        subscriber.call("SUBSCRIBE", "news");
+        RespClient client = connect(cluster.clusterPort(cluster.leader()));
+        assertThat(client.call("CLIENT", "LIST", "ID", id, "0"))
+                .startsWith("\"id=" + id + " ")
+                .containsOnlyOnce("addr=127.0.0.1:" + cluster.clusterPort(cluster.leader()));
+        assertThat(client.call("CLIENT", "LIST", "TYPE", "pubsub"))
+                .contains("flags=P")
+                .doesNotContain("flags=N");
+        assertThat(client.call("CLIENT", "LIST", "TYPE", "normal"))
+                .contains("flags=N")
+                .doesNotContain("flags=P");
+        playAtOnce(client, """
+                CLIENT LIST TYPE replica | ""
+                CLIENT LIST TYPE other | -ERR Unknown client type 'other'
+                CLIENT LIST ID x | -ERR Invalid client ID
+                CLIENT LIST other | -ERR syntax error
+                CLIENT ID x | -ERR wrong number of arguments for 'client|id'
+                CLIENT GETNAME x | -ERR wrong number
+                CLIENT INFO x | -ERR wrong number
+                CLIENT CAPA | -ERR wrong number
+                CLUSTER SLOTS x | -ERR wrong number
+                COMMAND COUNT x | -ERR wrong number
+                COMMAND LIST x | -ERR syntax error
+                COMMAND LIST FILTERBY PATTERN CL* | ["client", "cluster"]
+                COMMAND LIST FILTERBY MODULE json | []
+                COMMAND LIST FILTERBY ACLCAT read | -ERR Tenure has no ACL categories
+                CONFIG GET %s? | []
+                SCRIPT FLUSH x | -ERR SCRIPT FLUSH
+                SCRIPT FLUSH ASYNC | +OK
+                SCRIPT EXISTS | -ERR wrong number
+                SCRIPT LOAD "return 1" | -NOPERM Tenure runs no Lua
+                SET a 1 IFEQ 2 IFEQ 3 | -ERR syntax error
+                """.formatted("*".repeat(128) + "x"));
+    }
+
+    @Test
+    void clientReplySuppressesReplies() throws IOException {
+        RespClient client = connect(cluster.redisPort(cluster.leader()));
+        client.send("""
+                CLIENT REPLY SKIP
+                SET a 1
+                INCR a
+                CLIENT REPLY OFF
+                GET a
+                INCR a
+                CLIENT REPLY SKIP
+                PING
+                PING
+                CLIENT REPLY ON
+                GET a
+                """);
+        assertThat(List.of(client.read(), client.read(), client.read())).containsExactly(":2", "+OK", "\"3\"");
+    }
+
+    @Test
+    void clientInfoHasTheNumericFieldsOfRedis() throws IOException {
+        RespClient client = atFollower();
+        client.call("WATCH", "a".repeat(4000), "b".repeat(4000));
+        String info = client.call("CLIENT", "INFO");
+        for (String field : List.of(
+                "id",
+                "fd",
+                "age",
+                "idle",
+                "db",
+                "sub",
+                "psub",
+                "ssub",
+                "multi",
+                "qbuf",
+                "qbuf-free",
+                "argv-mem",
+                "multi-mem",
+                "rbs",
+                "rbp",
+                "obl",
+                "oll",
+                "omem",
+                "redir",
+                "resp")) {
+            assertThat(info).containsPattern("[\" ]" + field + "=-?\\d+ ");
+        }
+        assertThat(Long.parseLong(info.replaceAll("(?s).* tot-mem=(\\d+) .*", "$1")))
+                .isGreaterThan(8000);
+    }
+
+    @Test
+    void theKeysThatKeysGathersAreCounted() throws Exception {
+        RespClient client = connect(cluster.redisPort(cluster.leader()));
+        playAtOnce(
+                client,
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> "SET " + "a".repeat(4000) + i + " v | +OK\n")
+                        .collect(Collectors.joining()));
+        String id = client.call("CLIENT", "ID").substring(1);
+        RespClient other = connect(cluster.redisPort(cluster.leader()));
+
+        // A page has 1 MiB, so only keys that were gathered from several pages come to more than 2 MB.
+        ClusterWithPorts.await("the keys are counted", () -> {
+            client.send("KEYS *aaaaa[0-9]*\n");
+            boolean isCounted = false;
+            for (int i = 0; i < 200 && !isCounted; i++) {
+                isCounted = other.call("CLIENT", "LIST", "ID", id).matches("(?s).* omem=0 tot-mem=[2-9]\\d{6} .*");
+            }
+            assertThat(client.read()).hasSizeGreaterThan(4_000_000);
+            return isCounted;
+        });
+    }
+
+    @Test
+    void clusterClientsAreSentToTheLeaderWhereverItMoves() throws Exception {
+        int follower = cluster.follower();
+        int leader = cluster.leader();
+        RespClient client = connect(cluster.clusterPort(follower));
+        cluster.client().set("a", "1");
+        play(client, """
+                SET a 2 | -MOVED 15495 127.0.0.1:%1$d
+                GET a | -MOVED 15495 127.0.0.1:%1$d
+                CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d,
+                ROLE | ["slave", "127.0.0.1", :%1$d
+                READONLY | +OK
+                MGET a | ["1"]
+                DEL a | -MOVED
+                """.formatted(cluster.clusterPort(leader)));
+        play(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
+
+        cluster.client().transfer(follower);
+
+        play(client, "SET a 2 | +OK\nROLE | [\"master\"");
+        RespClient atOld = connect(cluster.clusterPort(leader));
+        ClusterWithPorts.await("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
+    }
+
+    @Test
+    void setsOfTextNeedNoSwitchOfFormats(@TempDir Path other) throws Exception {
+        try (ClusterWithPorts old = new ClusterWithPorts(other, 1, "formatMax: 1");
+                RespClient client = new RespClient(old.redisPort(0))) {
+            playAtOnce(client, """
+                    SET a 1 | +OK
+                    SET b 2 | +OK
+                    TTL a | :-1
+                    EXISTS a b c | :2
+                    INCR a | -ERR deletes, conditions, counters
+                    GET b | "2"
+                    """);
+            assertThat(old.log(0)).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.tenure.api.redis;
+
+import static io.tenure.api.redis.Dialogue.expect;
+import static io.tenure.api.redis.Dialogue.play;
+import static io.tenure.api.redis.Dialogue.playAtOnce;
+
+import io.tenure.server.ClusterWithPorts;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.IoUtil;
+
+/** What clients of the Redis port rely on for their data. {@link RedisPortTest} checks each; {@code node/mutants.sh} runs {@link #main}. */
+enum RedisRule {
+    /** EXEC does nothing if a watched key has changed or got a deadline, or if the WATCH has failed. */
+    WATCH_GUARDS {
+        @Override
+        void check(ClusterWithPorts cluster, Path scratch) throws IOException {
+            try (RespClient client = atFollower(cluster);
+                    RespClient other = atFollower(cluster)) {
+                for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
+                    play(client, "WATCH w | +OK");
+                    play(other, change);
+                    playAtOnce(client, "INCR before | :\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
+                }
+                String tooMany = IntStream.range(0, 501).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
+                playAtOnce(client, """
+                        SET w 1 | +OK
+                        WATCH w | +OK
+                        MULTI | +OK
+                        INCR n | +QUEUED
+                        EXEC | [:1]
+                        WATCH w | +OK
+                        SET w 2 | +OK
+                        MULTI | +OK
+                        EXEC | nil
+                        WATCH %s | -ERR at most 500 keys
+                        MULTI | +OK
+                        INCR n | +QUEUED
+                        EXEC | nil
+                        MULTI | +OK
+                        INCR n | +QUEUED
+                        LPUSH list 1 | -ERR unknown command 'LPUSH'
+                        EXEC | -EXECABORT
+                        MGET n before | ["1", "4"]
+                        """.formatted(tooMany));
+            }
+        }
+    },
+
+    /** Older data are never older than own writes or a WATCH, though a follower hears of a commit after the writer does. */
+    READS_FOLLOW {
+        @Override
+        void check(ClusterWithPorts cluster, Path scratch) throws IOException {
+            try (RespClient client = atFollower(cluster)) {
+                play(client, "READONLY | +OK");
+                for (int i = 0; i < 100; i++) {
+                    play(client, "SET own " + i + " | +OK\nGET own | \"" + i + '"');
+                    cluster.client().set("other", "v" + i);
+                    play(client, "WATCH other | +OK\nGET other | \"v" + i + "\"\nUNWATCH | +OK");
+                }
+            }
+        }
+    },
+
+    /** A command that is refused neither fails its neighbours in a pipeline nor changes their order. */
+    ORDER_IS_KEPT {
+        @Override
+        void check(ClusterWithPorts cluster, Path scratch) throws IOException {
+            try (RespClient client = atFollower(cluster)) {
+                client.call("SET", "large", "v".repeat(64 << 10));
+                playAtOnce(client, """
+                        INCR n | :1
+                        APPEND large v | -ERR the value would have 65537 bytes
+                        INCR n | :2
+                        SET %s v | -ERR key of 4097 bytes
+                        INCR n | :3
+                        """.formatted("k".repeat(4097)));
+            }
+        }
+    },
+
+    /** The body of a browser's request is not taken for commands. */
+    NO_COMMAND_BY_HTTP {
+        @Override
+        void check(ClusterWithPorts cluster, Path scratch) throws IOException {
+            try (RespClient client = atFollower(cluster)) {
+                client.send("POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET a 1\r\n");
+                expect(client.read(), "-ERR this is the Redis port", "POST");
+                expect(answerOrClosed(client), CLOSED, "what follows POST");
+                expect(cluster.client().get("a").orElse("absent"), "absent", "its key");
+            }
+        }
+    },
+
+    /** A write that may yet take effect is not called failed, and its connection stays open: clients would send it again. */
+    UNKNOWN_IS_TOLD {
+        @Override
+        void check(ClusterWithPorts shared, Path scratch) throws IOException {
+            try (ClusterWithPorts cluster = new ClusterWithPorts(scratch, 2, "");
+                    RespClient client = new RespClient(cluster.redisPort(cluster.leader()))) {
+                play(client, "SET a 1 | +OK");
+                // Within its lease the leader appends it, and can't commit it.
+                cluster.stop(cluster.follower());
+                play(client, "SET a 2 | -UNKNOWN may or may not\nPING | +PONG");
+            }
+        }
+    },
+
+    /** A node that is stopped answers what it has begun, and begins nothing that it does not answer. */
+    STOP_ANSWERS {
+        private static final int CLIENTS = 8;
+        private static final int BEFORE_STOP = 20;
+
+        @Override
+        void check(ClusterWithPorts shared, Path scratch) throws IOException {
+            try (ClusterWithPorts cluster = new ClusterWithPorts(scratch, 3, "")) {
+                int follower = cluster.follower();
+                List<CompletableFuture<Integer>> counts = new ArrayList<>();
+                for (int i = 0; i < CLIENTS; i++) {
+                    RespClient client = new RespClient(cluster.redisPort(follower));
+                    play(client, "INCR n | :\n".repeat(BEFORE_STOP));
+                    counts.add(CompletableFuture.supplyAsync(() -> count(client), task -> new Thread(task).start()));
+                }
+                cluster.stop(follower);
+                int told = CLIENTS * BEFORE_STOP
+                        + counts.stream().mapToInt(CompletableFuture::join).sum();
+                expect(cluster.client().get("n").orElseThrow() + " done", told + " done", "INCR");
+            }
+        }
+
+        /** How often it was told a sum before the connection was closed. */
+        private int count(RespClient client) {
+            int count = 0;
+            try (client) {
+                while (true) {
+                    client.send("INCR n\r\n");
+                    count += client.read().startsWith(":") ? 1 : 0;
+                }
+            } catch (IOException e) {
+                return count; // The end that is waited for.
+            }
+        }
+    };
+
+    /** Of the cluster that {@link #check} is given. */
+    static final String SETTINGS = "limits: {valueBytesMax: 64 KiB}";
+
+    private static final String CLOSED = "closed";
+
+    /**
+     * Throws an {@link AssertionError} if the rule is broken.
+     *
+     * @param cluster of three, without keys; it stays as it is but for them
+     * @param scratch for a cluster of the rule's own
+     */
+    abstract void check(ClusterWithPorts cluster, Path scratch) throws IOException;
+
+    private static RespClient atFollower(ClusterWithPorts cluster) throws IOException {
+        return new RespClient(cluster.redisPort(cluster.follower()));
+    }
+
+    private static String answerOrClosed(RespClient client) {
+        try {
+            return client.read();
+        } catch (IOException e) {
+            return e instanceof SocketTimeoutException ? "nothing" : CLOSED;
+        }
+    }
+
+    /** Checks the one that is named. */
+    public static void main(String[] name) throws IOException {
+        Path folder = Files.createTempDirectory("redis-rule");
+        int exitCode = 0;
+        try (ClusterWithPorts cluster = new ClusterWithPorts(folder.resolve("shared"), 3, SETTINGS)) {
+            valueOf(name[0]).check(cluster, folder.resolve("own"));
+        } catch (AssertionError e) {
+            System.out.println("rule " + name[0] + ": VIOLATED RedisRule: " + e.getMessage());
+            exitCode = 1;
+        } finally {
+            IoUtil.delete(folder.toFile(), false);
+        }
+        System.exit(exitCode);
+    }
+}

@@ -1,0 +1,107 @@
+package io.tenure.api.redis;
+
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A blocking client of the Redis protocol that adds nothing of its own: it never sends again. Text is a letter for each byte. Answers
+ * are told as they stand on the wire, in short: {@code +OK}, {@code -ERR ...}, {@code :1}, {@code "value"}, {@code nil},
+ * {@code [a, b]}; a map of RESP3 is <code>{a, b}</code>.
+ */
+public final class RespClient implements AutoCloseable {
+    private static final int PATIENCE_MILLIS = 30_000;
+
+    private final Socket socket;
+    private final InputStream in;
+
+    /** Connects to a port on loopback. */
+    public RespClient(int port) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        in = new BufferedInputStream(socket.getInputStream());
+    }
+
+    /** A command as clients send it. */
+    public static String encode(String... words) {
+        StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
+        for (String word : words) {
+            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        }
+        return text.toString();
+    }
+
+    /** Sends one command, and waits for its answer. */
+    public String call(String... words) throws IOException {
+        send(encode(words));
+        return read();
+    }
+
+    /** Sends these bytes in one piece. */
+    public void send(String bytes) throws IOException {
+        socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** Will send no more, and reads on. */
+    public void endOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
+    /**
+     * The next answer.
+     *
+     * @throws EOFException if the connection is closed
+     */
+    public String read() throws IOException {
+        String line = line();
+        char type = line.charAt(0);
+        if (type == '_' || line.equals("$-1") || line.equals("*-1")) {
+            return "nil";
+        }
+        return switch (type) {
+            case '$', '=' -> bulk(Integer.parseInt(line.substring(1)));
+            case '*', '>' -> "[" + items(Integer.parseInt(line.substring(1))) + "]";
+            case '%' -> "{" + items(2 * Integer.parseInt(line.substring(1))) + "}";
+            default -> line;
+        };
+    }
+
+    private String bulk(int length) throws IOException {
+        String text = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
+        if (!line().isEmpty()) {
+            throw new IOException("a bulk string is longer than it says");
+        }
+        return '"' + text + '"';
+    }
+
+    private String items(int count) throws IOException {
+        List<String> items = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            items.add(read());
+        }
+        return String.join(", ", items);
+    }
+
+    private String line() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int unit = in.read(); unit != '\n'; unit = in.read()) {
+            if (unit < 0) {
+                throw new EOFException("the connection is closed");
+            }
+            line.append((char) unit);
+        }
+        return line.substring(0, line.length() - 1);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,91 @@
+package io.tenure.api.redis.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class PatternsTest {
+    private static Glob glob(String pattern) {
+        return new Glob(ByteString.copyFromUtf8(pattern));
+    }
+
+    @Test
+    void globsMatchAsTheirRegularExpressionsDo() {
+        Map<String, String> parts = new TreeMap<>(Map.of(
+                "a", "a", "b", "b", "*", ".*", "?", ".", "[ab]", "[ab]", "[^a]", "[^a]", "[c-b]", "[b-c]", "\\*",
+                "\\*"));
+        List<String> globs = List.copyOf(parts.keySet());
+        SplittableRandom random = new SplittableRandom(1);
+        int matches = 0;
+        for (int i = 0; i < 20_000; i++) {
+            List<String> drawn = random.ints(random.nextInt(6), 0, globs.size())
+                    .mapToObj(globs::get)
+                    .toList();
+            String key = random.ints(random.nextInt(6), 0, 4)
+                    .mapToObj(at -> "abc*".substring(at, at + 1))
+                    .collect(Collectors.joining());
+            Glob glob = glob(String.join("", drawn));
+            boolean expected = key.matches(drawn.stream().map(parts::get).collect(Collectors.joining()));
+            assertThat(glob.filter(List.of(ByteString.copyFromUtf8(key))))
+                    .as(drawn + " " + key)
+                    .hasSize(expected ? 1 : 0);
+            assertThat(!expected || key.startsWith(glob.prefix().toStringUtf8()))
+                    .isTrue();
+            matches += expected ? 1 : 0;
+        }
+        assertThat(matches).isGreaterThan(1000);
+    }
+
+    @Test
+    void aPatternCannotHoldUpTheNode() {
+        List<ByteString> keys = Collections.nCopies(1000, ByteString.copyFromUtf8("a".repeat(4096)));
+        assertThat(glob("*b").filter(keys)).isEmpty();
+        assertThatThrownBy(() -> glob("*" + "a".repeat(2000) + "b").filter(keys))
+                .hasMessageContaining("takes too long");
+    }
+
+    @Test
+    void matchingPausesWithinOneCostlyKey() {
+        ByteString key = ByteString.copyFromUtf8("a".repeat(4095) + "b");
+        Glob glob = glob("*" + "a".repeat(2000) + "b");
+        glob.begin(List.of(key));
+        int pauses = 0;
+        while (!glob.matchMore()) {
+            pauses++;
+        }
+        assertThat(pauses).isGreaterThan(100);
+        assertThat(glob.takeMatches()).containsExactly(key);
+    }
+
+    /** As {@code CLUSTER KEYSLOT} of Redis 7.0 tells them. */
+    @ParameterizedTest
+    @CsvSource({"123456789, 12739", "a, 15495", "x{a}y{b}, 15495", "{}a, 10875", "'', 0"})
+    void slotsAreThoseOfRedis(String key, int slot) {
+        assertThat(Slots.of(key.getBytes(StandardCharsets.UTF_8))).isEqualTo(slot);
+    }
+
+    @Test
+    void aLongScanPushesOutNoCursorThatWaits() {
+        Cursors cursors = new Cursors();
+        long slow = cursors.add(ByteString.copyFromUtf8("slow"));
+        long first = cursors.add(ByteString.EMPTY);
+        cursors.use(first);
+        for (int page = 0; page < 100_000; page++) {
+            cursors.use(cursors.add(ByteString.EMPTY));
+        }
+        assertThat(cursors.use(first)).isNull();
+        assertThat(cursors.use(slow).toStringUtf8()).isEqualTo("slow");
+        assertThat(cursors.use(slow)).as("asked again").isNotNull();
+    }
+}

@@ -1,0 +1,120 @@
+package io.tenure.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One file of settings in the forms in which people type it, and editors and Windows save it. */
+final class SettingsFormsTest {
+    private static final String TEXT = BadSettings.GOOD + "logLevel: debug # für Übungen\n";
+
+    @TempDir
+    Path folder;
+
+    /** What can mean one thing only is taken. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nodeId: \"0\" | nodeId: 0",
+                "logLevel: INFO | logLevel: info",
+                "profile: Geo | profile: geo",
+                "strictLease: TRUE | strictLease: true",
+                "strictLease: 'yes' | strictLease: true",
+                "strictLease: Off | strictLease: false",
+                "leaseMillis: 300ms | leaseMillis: 300",
+                "leaseMillis: 2 s | leaseMillis: 2000",
+                "electionTimeoutMillis: {min: 1 s, max: 2 s} | electionTimeoutMillis: {min: 1000, max: 2000}",
+                "clockDriftMax: 2 % | clockDriftMax: 0.02",
+                "limits: {valueBytesMax: \"2 MiB\"} | limits: {valueBytesMax: 2097152}",
+                "limits: {valueBytesMax: 2mib} | limits: {valueBytesMax: 2 MiB}",
+                "limits: {valueBytesMax: 2\u00A0MiB} | limits: {valueBytesMax: 2 MiB}",
+                "limits: {valueBytesMax: 512 Ki} | limits: {valueBytesMax: 512 KiB}",
+                "limits: {valueBytesMax: 512 bytes} | limits: {valueBytesMax: 512}",
+                "threading:\tshared\t | threading: shared",
+            })
+    void takesEverySpellingOfAValue(String typed, String meant) {
+        String others = BadSettings.GOOD.replace("nodeId: 0\n", "");
+        boolean isId = typed.startsWith("nodeId");
+        Settings settings = Settings.parse("x.yaml", (isId ? others : BadSettings.GOOD) + typed + "\n");
+
+        assertThat(settings.summary())
+                .isEqualTo(Settings.parse("x.yaml", (isId ? others : BadSettings.GOOD) + meant + "\n")
+                        .summary());
+    }
+
+    /** Comments may be in another encoding than UTF-8: nobody reads them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1", "windows-1252", "IBM850"})
+    void readsEveryEncodingThatShowsWhatItIs(String encoding) throws IOException {
+        assertReads(TEXT.getBytes(Charset.forName(encoding)));
+        assertReads(TEXT.replace("\n", "\r\n").getBytes(Charset.forName(encoding)));
+    }
+
+    @Test
+    void readsWhatNotepadSaves() throws IOException {
+        assertReads(("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_8));
+        assertReads(("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_16LE));
+    }
+
+    @Test
+    void refusesAValueInAnotherEncoding() throws IOException {
+        Path file = folder.resolve("latin.yaml");
+        Files.write(file, (TEXT + "dataDir: /srv/größe\n").getBytes(StandardCharsets.ISO_8859_1));
+
+        assertThatThrownBy(() -> Settings.load(file))
+                .hasMessage(file + ":8: byte 0xF6 is not UTF-8; allowed: text in UTF-8");
+    }
+
+    @Test
+    void namesASpaceThatIsNone() {
+        assertRefused("threading:\u00A0shared", ":7: the character U+00A0 in place of a space; allowed: spaces");
+        assertRefused(
+                "limits:\n\u00A0 sessionsMax: 5", ":8: the character U+00A0 in place of a space; allowed: spaces");
+    }
+
+    /** A path means what it says: no folder of the name {@code ~} comes out of it, and no other one either. */
+    @Test
+    void expandsNoPath() {
+        String home = System.getProperty("user.home");
+        assertRefused(
+                "dataDir: ~/tenure",
+                ":7: dataDir: ~/tenure is not allowed: ~ is not expanded in settings; allowed: " + home + "/tenure");
+        String variable = " is not allowed: variables are not expanded in settings; allowed: the full path";
+        assertRefused("dataDir: ${HOME}/tenure", ":7: dataDir: ${HOME}/tenure" + variable);
+        assertRefused("dataDir: /data/$USER", ":7: dataDir: /data/$USER" + variable);
+        assertRefused("dataDir: '%APPDATA%/tenure'", ":7: dataDir: %APPDATA%/tenure" + variable);
+    }
+
+    /** Whoever has such a folder meant it. */
+    @Test
+    void takesAnOddNameThatIsThere() throws IOException {
+        Path odd = Files.createDirectory(folder.resolve("$HOME"));
+
+        assertThat(Settings.parse("x.yaml", BadSettings.GOOD + "dataDir: " + odd + "\n")
+                        .dataDir())
+                .isEqualTo(odd.toString());
+    }
+
+    private void assertReads(byte[] bytes) throws IOException {
+        Path file = Files.write(folder.resolve("node0.yaml"), bytes);
+        assertThat(Settings.load(file).summary())
+                .isEqualTo(Settings.parse("node0.yaml", TEXT).summary());
+    }
+
+    private static void assertRefused(String lines, String message) {
+        assertThatThrownBy(() -> Settings.parse("node0.yaml", BadSettings.GOOD + lines + "\n"))
+                .isInstanceOf(SettingsException.class)
+                .hasMessage("node0.yaml" + message);
+    }
+}

@@ -1,0 +1,228 @@
+package io.tenure.gateway;
+
+import io.tenure.cluster.ClusterView;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.HistoryFeed;
+import io.tenure.model.NodeStatus;
+import io.tenure.model.PlacementBoard;
+import io.tenure.model.Query;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.StoreReader;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Freshness;
+import io.tenure.raft.Input;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Wakeable;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
+
+/** Node 1 of three around a gateway: everything but the gateway is in the test's hands. */
+public final class GatewayFixture {
+    static final ClusterView CLUSTER = new ClusterView(
+            "test",
+            1,
+            new TreeMap<>(Map.of(
+                    0, new HostPort("node0", 7200),
+                    1, new HostPort("node1", 7201),
+                    2, new HostPort("node2", 7202))));
+
+    public final Map<String, String> map = new HashMap<>();
+    public final AtomicReference<Lease> lease = new AtomicReference<>();
+    final AtomicReference<Freshness> freshness = new AtomicReference<>();
+    final AtomicReference<NodeStatus> status = new AtomicReference<>();
+    public final Deque<Long> tickets = new ArrayDeque<>();
+    public final List<String> received = new ArrayList<>();
+    final ClientRing ring;
+    public final Inbox<Response> replies;
+    public final ClientGateway gateway;
+    public long nowNanos = 1_000_000_000;
+    final List<Input.Transfer> transfers = new ArrayList<>();
+    final PlacementBoard board = new PlacementBoard();
+    int coreBellRings;
+    public long lastTicket;
+
+    /** A connection that keeps what it is told. */
+    static final class FakeConnection implements ClientConnection {
+        final List<ClientReply> sent = new ArrayList<>();
+        int flushes;
+        boolean isPaused;
+
+        @Override
+        public void send(ClientReply reply) {
+            sent.add(reply);
+        }
+
+        @Override
+        public void flush() {
+            flushes++;
+        }
+
+        @Override
+        public void pauseReading() {
+            isPaused = true;
+        }
+
+        @Override
+        public void resumeReading() {
+            isPaused = false;
+        }
+    }
+
+    public GatewayFixture(GatewayLimits limits) {
+        this(limits, () -> {});
+    }
+
+    public GatewayFixture(GatewayLimits limits, Wakeable gatewayWakeup) {
+        ring = new ClientRing(1 << 14, limits.valueBytesMax() + 4096);
+        replies = new Inbox<>(64, gatewayWakeup);
+        StoreReader store = new StoreReader() {
+            @Override
+            public long appliedIndex() {
+                return 10;
+            }
+
+            @Override
+            public byte[] find(byte[] key) {
+                String text = new String(key, StandardCharsets.UTF_8);
+                return map.containsKey(text) ? KeyValue.of(text, map.get(text)) : null;
+            }
+        };
+        LeaseRead leaseRead = new LeaseRead(lease::get, store, () -> nowNanos, KeyHash::of);
+        GatewaySeams seams = new GatewaySeams(
+                ring,
+                () -> coreBellRings++,
+                this::tookTransfer,
+                replies,
+                status::get,
+                freshness::get,
+                0.01,
+                store,
+                () -> nowNanos,
+                board,
+                () -> "",
+                Map.of("answers", () -> 42),
+                new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                new Inbox<>(2, () -> {}));
+        gateway = new ClientGateway(
+                CLUSTER,
+                leaseRead,
+                seams,
+                limits,
+                (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));
+    }
+
+    public void lead(long term) {
+        status.set(new NodeStatus(
+                Role.LEADER,
+                term,
+                1,
+                true,
+                nowNanos + 350_000_000,
+                20,
+                15,
+                DiskSpace.UNKNOWN,
+                MemoryUse.UNKNOWN,
+                null));
+    }
+
+    public void follow(long term, int leader) {
+        status.set(new NodeStatus(
+                Role.FOLLOWER, term, leader, false, 0, 20, 15, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null));
+    }
+
+    public void lease() {
+        lease.set(new Lease(status.get().term(), 0, nowNanos + 350_000_000, 10, Lease.Limbo.NONE));
+    }
+
+    /** Takes all requests out of the ring, as the core would. */
+    public List<String> drainRing() {
+        List<String> taken = new ArrayList<>();
+        ring.drain(
+                new ClientRing.Handler() {
+                    @Override
+                    public void onWrite(long ticket, Write write) {
+                        took(ticket);
+                        taken.add(write.operation().word() + " " + text(write.key()) + " " + text(write.value())
+                                + " session " + write.session() + " born " + write.birthIndex() + " number "
+                                + write.number());
+                    }
+
+                    @Override
+                    public void onTransaction(long ticket, TransactionRequest transaction) {
+                        tickets.add(ticket);
+                    }
+
+                    @Override
+                    public void onRead(long ticket, ReadMode mode, long leastIndex, Query query) {
+                        String key = (query instanceof Query.Scan scan
+                                        ? List.of(scan.span().start())
+                                        : ((Query.Keys) query).keys())
+                                .stream()
+                                        .map(each -> new String(each, StandardCharsets.UTF_8))
+                                        .collect(Collectors.joining(" "));
+                        took(ticket);
+                        taken.add("READ " + key + " " + mode + (leastIndex == 0 ? "" : " AT " + leastIndex));
+                    }
+
+                    @Override
+                    public void onOpenSession(long ticket) {
+                        took(ticket);
+                        taken.add("OPEN");
+                    }
+                },
+                Integer.MAX_VALUE);
+        return taken;
+    }
+
+    private static String text(DirectBuffer utf8) {
+        return utf8.getStringWithoutLengthUtf8(0, utf8.capacity());
+    }
+
+    private boolean tookTransfer(Input.Transfer transfer) {
+        took(transfer.ticket());
+        return transfers.add(transfer);
+    }
+
+    private void took(long ticket) {
+        lastTicket = ticket;
+        tickets.add(ticket);
+    }
+
+    /** As {@link #reply}, with success. */
+    public void done(long index, long session, String value) {
+        reply(Outcome.DONE, index, session, value);
+    }
+
+    /** Answers the oldest request taken, from this node leading in term 4, and has the gateway pass the answer on. */
+    public void reply(Outcome outcome, long index, long session, String value) {
+        replies.offer(new Reply(
+                tickets.remove(),
+                outcome,
+                4,
+                1,
+                index,
+                session,
+                Collections.singletonList(value == null ? null : KeyValue.of("", value))));
+        gateway.doWork();
+    }
+}

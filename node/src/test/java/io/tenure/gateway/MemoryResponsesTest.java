@@ -1,0 +1,56 @@
+package io.tenure.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.model.DiskSpace;
+import io.tenure.model.NodeStatus;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.raft.MemoryUse;
+import io.tenure.raft.Role;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What clients are told of memory that is used up: an outcome that all of them know, and whose memory it is. */
+final class MemoryResponsesTest {
+    private static final long MIB = 1 << 20;
+    private static final String TEXT =
+            "the memory of node 2 is full: keys and values use 49 MiB, and its limit is 50 MiB";
+
+    private final GatewayFixture node = new GatewayFixture(new GatewayLimits(100, 1000, 16, 16, 1000));
+    private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
+    private final ClientGateway.Client client = node.gateway.connect(connection);
+
+    @BeforeEach
+    void fill() {
+        node.status.set(new NodeStatus(
+                Role.LEADER, 4, 1, true, 0, 20, 15, DiskSpace.UNKNOWN, new MemoryUse(49 * MIB, 50 * MIB, 2), null));
+    }
+
+    private ClientReply last() {
+        return connection.sent.get(connection.sent.size() - 1);
+    }
+
+    @Test
+    void aWriteIsRefusedByName() {
+        node.gateway.onRequest(client, ClientGatewayTest.set(1, "k", "v", 1));
+        node.drainRing();
+        node.reply(io.tenure.raft.Outcome.MEMORY_FULL, 0, 0, null);
+        node.gateway.doWork();
+        assertThat(last().getOutcome()).isEqualTo(Outcome.DISK_FULL);
+        assertThat(last().getReason()).startsWith(TEXT).contains("-Xmx");
+    }
+
+    @Test
+    void theStatusTellsIt() {
+        node.gateway.onRequest(
+                client,
+                ClientRequest.newBuilder()
+                        .setId(1)
+                        .setStatus(StatusRequest.getDefaultInstance())
+                        .build());
+        assertThat(last().getStatus().getTrouble()).startsWith(TEXT);
+    }
+}

@@ -1,0 +1,35 @@
+package io.tenure.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.StatusRequest;
+import org.junit.jupiter.api.Test;
+
+/** What each request says of the keys that it is about. */
+final class RequestValidatorTest {
+    private final RequestValidator requests = new RequestValidator(new GatewayLimits(4096, 100, 8, 4, 1000));
+
+    @Test
+    void aReadReadsItsKeyAndAWriteWritesIt() {
+        assertThat(requests.read(ClientGatewayTest.get(1, "a"))).isNull();
+        assertThat(requests.keyRead()).containsExactly('a');
+        assertThat(requests.write()).isNull();
+
+        assertThat(requests.read(ClientGatewayTest.set(1, "bc", "v", 1))).isNull();
+        assertThat(requests.keyRead()).isNull();
+        assertThat(requests.write().key().getStringWithoutLengthUtf8(0, 2)).isEqualTo("bc");
+    }
+
+    @Test
+    void whatIsAboutNoKeySaysSo() {
+        requests.read(ClientGatewayTest.set(1, "bc", "v", 1));
+
+        assertThat(requests.read(ClientRequest.newBuilder()
+                        .setStatus(StatusRequest.getDefaultInstance())
+                        .build()))
+                .isNull();
+        assertThat(requests.keyRead()).isNull();
+        assertThat(requests.write()).isNull();
+    }
+}

@@ -1,0 +1,82 @@
+package io.tenure.kv.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotRequest;
+import io.tenure.model.SnapshotTask;
+import io.tenure.raft.EntryId;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** What an applier makes of the snapshots that it is to begin. */
+final class ApplierTest {
+    /** A loaded snapshot may bring more than was asked for; that no other is written then must be told, or none ever is. */
+    @Test
+    void anOrderForAStateThatIsGoneIsDeclined() {
+        StateMachine store = new StateMachine();
+        Inbox<ApplyBatch> batches = new Inbox<>(4, () -> {});
+        Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
+        Applier applier =
+                new Applier(store, () -> 0, batches, new Inbox<>(4, () -> {}), tasks, (index, entry, leader) -> {});
+        for (long index : new long[] {1, 2}) {
+            batches.offer(batch(index));
+            applier.doWork();
+            store.finishLoad(2);
+        }
+        batches.offer(batch(2));
+        applier.doWork();
+        batches.offer(batch(1));
+        applier.doWork();
+        List<SnapshotTask> found = new ArrayList<>();
+        tasks.drain(found::add, 4);
+        assertThat(found).hasSize(4);
+        assertThat(found.subList(0, 3)).allMatch(SnapshotTask.Write.class::isInstance);
+        assertThat(found.get(3)).isEqualTo(new SnapshotTask.Decline(new EntryId(1, 1)));
+    }
+
+    private static ApplyBatch batch(long index) {
+        SnapshotRequest order = new SnapshotRequest(new SnapshotHeader(new EntryId(index, 1), 0, 0, 0), List.of());
+        return new ApplyBatch(
+                1, 0, true, index, null, List.of(LineEncoder.noOp(1)), order, List.of(), List.of(), List.of());
+    }
+
+    @Test
+    void cleaningThatWasPutOffIsMadeUpForInPauses() {
+        StateMachine store =
+                new StateMachine(new MemoryBounds((9 << 20) + 40_000 * KeyTree.dataBytesOf(6), 12 << 20, 0));
+        store.beginCatchingUp();
+        Random random = new Random(1);
+        for (int i = 0; i < 80_000; i++) {
+            Values.set(store, KeyValue.of("k" + random.nextInt(50_000), "v".repeat(100)));
+        }
+        store.endCatchingUp();
+        store.advanceTo(1);
+        long heldBytes = store.heldBytes();
+        AtomicLong now = new AtomicLong();
+        Applier applier = new Applier(
+                store,
+                now::get,
+                new Inbox<>(4, () -> {}),
+                new Inbox<>(4, () -> {}),
+                new Inbox<>(4, () -> {}),
+                (index, entry, leader) -> {});
+        for (int turn = 0; turn < 1000; turn++) {
+            applier.doWork();
+        }
+        assertThat(store.owesCleaning()).as("while no time passes").isTrue();
+        for (int turn = 0; turn < 1000 && applier.wakeAtNanos() != Applier.NEVER; turn++) {
+            now.set(applier.wakeAtNanos());
+            applier.doWork();
+        }
+        assertThat(store.owesCleaning()).isFalse();
+        assertThat(store.heldBytes()).isLessThan(heldBytes - (1 << 20));
+    }
+}

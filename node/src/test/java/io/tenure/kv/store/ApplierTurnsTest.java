@@ -1,0 +1,129 @@
+package io.tenure.kv.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.Query;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.model.WritesDone;
+import io.tenure.raft.Entry;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Output;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Large work takes the applier several turns, and nobody sees it half done. */
+final class ApplierTurnsTest {
+    private static final String LARGE = "v".repeat(1 << 20);
+
+    private final StateMachine store = new StateMachine();
+    private final Inbox<ApplyBatch> batches = new Inbox<>(64, () -> {});
+    private final Inbox<Response> replies = new Inbox<>(256, () -> {});
+    private long nowNanos;
+    private long lastIndex;
+
+    /** Each look at the clock takes a millisecond. */
+    private final Applier applier = new Applier(
+            store,
+            () -> nowNanos += 1_000_000,
+            batches,
+            replies,
+            new Inbox<>(4, () -> {}),
+            (first, entries, leader) -> {});
+
+    @Test
+    void aBinaryValueIsAcknowledgedOnlyAfterTheLastOfSeveralTurns() {
+        commit("SET k " + "\\xff".repeat(1 << 18) + " 1");
+        int turns = 0;
+        for (; replies.isEmpty() && turns < 100; turns++) {
+            assertThat(store.appliedIndex()).isZero();
+            applier.doWork();
+        }
+        assertThat(turns).isBetween(10, 20);
+        assertThat(takeReplies()).singleElement().isInstanceOf(WritesDone.class);
+        assertThat(store.valueLength(bytes("k"))).isEqualTo(1 << 18);
+    }
+
+    @Test
+    void readersNoticeATransactionThatHasPausedBetweenTwoKeys() {
+        IntStream.range(0, 5).forEach(i -> commit("SET k" + i + " " + LARGE + " 1"));
+        finish();
+        commit(IntStream.range(0, 5)
+                .mapToObj(i -> "EXPIRE k" + i + " 900 ")
+                .collect(Collectors.joining("", "TXN ", "1")));
+
+        applier.doWork();
+        assertThat(KeyValue.deadlineMillis(store.findStamped(bytes("k0")))).isEqualTo(900);
+        assertThat(KeyValue.deadlineMillis(store.findStamped(bytes("k4")))).isZero();
+        assertThat(store.read(bytes("k0"), 0)).isNull();
+
+        finish();
+        assertThat(KeyValue.deadlineMillis(store.read(bytes("k4"), 6).keyValue()))
+                .isEqualTo(900);
+    }
+
+    @Test
+    void readsAreRefusedWhileTooManyResultsWaitForTheNetwork() {
+        commit("SET k " + LARGE + " 1");
+        finish();
+        takeReplies();
+        IntStream.range(0, 30).forEach(i -> read("k"));
+        finish();
+        List<Outcome> outcomes =
+                takeReplies().stream().map(reply -> ((Reply) reply).outcome()).toList();
+        assertThat(Collections.frequency(outcomes, Outcome.DONE)).isEqualTo(8);
+        assertThat(Collections.frequency(outcomes, Outcome.BUSY)).isEqualTo(22);
+
+        for (int i = 0; i < 30; i++) {
+            read("k");
+            finish();
+            assertThat(((Reply) takeReplies().get(0)).outcome()).isEqualTo(Outcome.DONE);
+        }
+    }
+
+    private void commit(String line) {
+        byte[] bytes = bytes(line + "\n");
+        LineParser parser = new LineParser();
+        parser.parse(bytes, 0, bytes.length);
+        lastIndex++;
+        offer(lastIndex, List.of(parser.entry(1, lastIndex)), List.of(new Output.Ready(1, lastIndex)), List.of());
+    }
+
+    private void read(String key) {
+        offer(
+                lastIndex + 1,
+                List.of(),
+                List.of(),
+                List.of(new ApplyBatch.Read(2, new Query.Keys(List.of(bytes(key))), lastIndex)));
+    }
+
+    private void offer(long firstIndex, List<Entry> entries, List<Output.Ready> writes, List<ApplyBatch.Read> reads) {
+        assertThat(batches.offer(new ApplyBatch(1, 0, true, firstIndex, null, entries, null, writes, List.of(), reads)))
+                .isTrue();
+    }
+
+    private void finish() {
+        for (int turns = 0; applier.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(1000);
+        }
+    }
+
+    private List<Response> takeReplies() {
+        List<Response> taken = new ArrayList<>();
+        replies.drain(taken::add, 256);
+        return taken;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(UTF_8);
+    }
+}

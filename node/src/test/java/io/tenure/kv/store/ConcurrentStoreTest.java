@@ -1,0 +1,22 @@
+package io.tenure.kv.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class ConcurrentStoreTest {
+    @Test
+    void whoSeesTheIndexSeesItsValuesAndSnapshotsAreOfOneIndex() throws InterruptedException {
+        assertThat(new StoreStress().run()).isNull();
+    }
+
+    @Test
+    void halfATransactionIsNeverSeen() {
+        assertThat(new TransactionStress().run()).isNull();
+    }
+
+    @Test
+    void readersFindKeysWhoseBucketAndSlabAreReplacedAllTheTime() {
+        assertThat(new SmallTableStress().run()).isNull();
+    }
+}

@@ -1,0 +1,74 @@
+package io.tenure.kv.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every key once and in order, however many there are and wherever they lie. */
+final class SortedImageTest {
+    private final KeyTable table = new KeyTable();
+    private final TreeSet<String> expected = new TreeSet<>();
+
+    private void set(String key) {
+        table.set(KeyHash.of(key), KeyValue.of(key, "v" + key));
+        expected.add(key);
+    }
+
+    private static List<String> read(SortedImage image) {
+        List<String> keys = new ArrayList<>();
+        while (image.next()) {
+            String key = KeyValue.key(image.keyValue());
+            assertThat(KeyValue.value(image.keyValue())).isEqualTo("v" + key);
+            keys.add(key);
+        }
+        image.close();
+        return keys;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2_047, 2_048, 4_096, 4_097, 100_000})
+    void isInOrder(int keys) {
+        for (int i = 0; i < keys; i++) {
+            set("key-" + i);
+        }
+        SortedImage image = new SortedImage(table.image(), 0);
+        set("later");
+        expected.remove("later");
+        assertThat(read(image)).isEqualTo(List.copyOf(expected));
+    }
+
+    /** Half of the keys are neighbours; the characters are of all lengths, where the order of bytes is another one. */
+    @Test
+    void isInOrderWhereKeysLieUnevenly() {
+        for (int i = 0; i < 20_000; i++) {
+            set("same-start-" + i);
+            set(new String(Character.toChars(Character.MIN_SUPPLEMENTARY_CODE_POINT + i)) + i % 7);
+            set(Character.toString((char) (Character.MAX_SURROGATE + 1 + i % 8_000)) + i);
+        }
+        assertThat(read(new SortedImage(table.image(), 0))).isEqualTo(List.copyOf(expected));
+    }
+
+    /** Whoever asks for the steps gets them one at a time, and what was set before the first of them only. */
+    @Test
+    void isPreparedInSteps() {
+        for (int i = 0; i < 100_000; i++) {
+            set("key-" + i);
+        }
+        SortedImage image = new SortedImage(table.image(), 0);
+        int steps = 1;
+        while (image.prepare()) {
+            table.set(KeyHash.of("key-" + steps), KeyValue.of("key-" + steps, "changed"));
+            steps++;
+        }
+        assertThat(steps).isBetween(10, 1_000);
+        assertThat(image.prepare()).isFalse();
+        assertThat(read(image)).isEqualTo(List.copyOf(expected));
+    }
+}

@@ -1,0 +1,13 @@
+package io.tenure.kv.store;
+
+import io.tenure.storage.entry.KeyValue;
+
+/** Sets what stands in an array of its own. */
+final class Values {
+    private Values() {}
+
+    static void set(StateMachine store, byte[] keyValue) {
+        int keyEnd = KeyValue.valueStart(keyValue);
+        store.set(KeyValue.keyHash(keyValue), keyValue, KeyValue.keyStart(), keyEnd, keyEnd, keyValue.length, 0);
+    }
+}

@@ -1,0 +1,89 @@
+package io.tenure.kv.txn;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.kv.txn.PendingKeys.Pending;
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.Operation;
+import io.tenure.storage.entry.TaggedLines;
+import org.junit.jupiter.api.Test;
+
+final class PendingKeysTest {
+    private final PendingKeys pending = new PendingKeys();
+
+    @Test
+    void theNewestLineOfAKeyTellsValueRevisionAndDeadline() {
+        line(1, "a b", "SET a\\sb 1 0");
+        line(2, "a b", "SET a\\sb 2 UNTIL 70 0");
+        line(3, "c", "DEL c 0");
+
+        assertThat(KeyValue.value(newest("a b").keyValue())).isEqualTo("2");
+        assertThat(KeyValue.revision(newest("a b").keyValue())).isEqualTo(2);
+        assertThat(KeyValue.deadlineMillis(newest("a b").keyValue())).isEqualTo(70);
+        assertThat(newest("c").keyValue()).isNull();
+        assertThat(newest("c").index()).isEqualTo(3);
+        assertThat(newest("d")).isNull();
+    }
+
+    @Test
+    void anotherKeyOfTheSameHashIsNotTakenForIt() {
+        line(1, "a", "SET other 1 0");
+        assertThat(newest("a")).isNull();
+
+        line(2, "a", "SET a 2 0");
+        line(3, "a", "DEL other 0");
+        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("2");
+    }
+
+    @Test
+    void aKeyStaysUntilItsNewestLineIsApplied() {
+        line(1, "a", "SET a 1 0");
+        line(2, "a", "SET a 2 0");
+
+        pending.forgetUpTo(1);
+        assertThat(newest("a").index()).isEqualTo(2);
+
+        pending.forgetUpTo(2);
+        assertThat(newest("a")).isNull();
+        assertThat(pending.size()).isZero();
+    }
+
+    @Test
+    void aRenewalKeepsTheValueAndRevisionOfTheLastWrite() {
+        line(1, "a", "SET a 1 0");
+        line(2, "a", "SET other 2 0");
+        renew(3, "a", 70);
+        renew(4, "a", 80);
+
+        assertThat(KeyValue.value(newest("a").keyValue())).isEqualTo("1");
+        assertThat(KeyValue.revision(newest("a").keyValue())).isEqualTo(1);
+        assertThat(newest("a").deadlineMillis()).isEqualTo(80);
+        assertThat(newest("a").index()).isEqualTo(4);
+    }
+
+    @Test
+    void aRenewalLeavesAnAppliedValueToTheStore() {
+        line(1, "a", "SET a 1 0");
+        renew(2, "a", 70);
+        pending.forgetUpTo(1);
+
+        assertThat(newest("a").renewsStoredKey()).isTrue();
+        assertThat(newest("a").deadlineMillis()).isEqualTo(70);
+        assertThat(pending.unparsedBytes()).isZero();
+    }
+
+    private void renew(long index, String key, long deadlineMillis) {
+        pending.addChange(index, Operation.EXPIRE, KeyValue.stamp(KeyValue.of(key, ""), index, deadlineMillis));
+    }
+
+    private void line(long index, String hashedKey, String text) {
+        byte[] bytes = (text + "\n").getBytes(UTF_8);
+        pending.addLine(index, TaggedLines.one(0, KeyHash.of(hashedKey), 1, index, bytes, 0, bytes.length));
+    }
+
+    private Pending newest(String key) {
+        return pending.newest(key.getBytes(UTF_8));
+    }
+}

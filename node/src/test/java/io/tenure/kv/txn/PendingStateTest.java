@@ -1,0 +1,132 @@
+package io.tenure.kv.txn;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.RaftLog;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineParser;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PendingStateTest {
+    private static final byte[] KEY = {'k'};
+
+    private final RaftLog log = new RaftLog();
+    private final StateMachine store = new StateMachine();
+    private final Applier applier =
+            new Applier(store, () -> 0, unused(), unused(), unused(), (firstIndex, entries, leader) -> {});
+    private long nowNanos;
+
+    /** Each look at the clock takes a millisecond. */
+    private final TurnBudget budget = new TurnBudget(() -> nowNanos += 1_000_000);
+
+    private final PendingState pendingState = new PendingState(log, store, budget);
+
+    /** As a new leader may find its log, whose applier lags. */
+    @Test
+    void aKeyFromBeforeTheSwitchIsStillThereWhenItGetsADeadlineAfterIt() {
+        append("SET k old 0", "FORMAT 2 0", "EXPIRE k 900 0");
+        boolean hasCaughtUpEarly = pendingState.catchUp();
+
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.hasRevisionWithoutDeadline(KEY, 0)).as("absent").isFalse();
+        KeyState found = pendingState.find(KEY).state();
+        assertThat(UTF_8.decode(pendingState.value(KEY)).toString()).isEqualTo("old");
+        assertThat(found.revision).isEqualTo(2);
+        assertThat(found.deadlineMillis).isEqualTo(900);
+        assertThat(hasCaughtUpEarly).isFalse();
+    }
+
+    /** It may be overdue, which only the general way looks at. */
+    @Test
+    void aKeyWithADeadlineIsNotForTheShortWay() {
+        append("FORMAT 2 0", "SET k 1 0");
+        applier.apply(1, List.of(log.entry(1)));
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.hasRevisionWithoutDeadline(KEY, 2)).isTrue();
+
+        append("EXPIRE k 900 0");
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.hasRevisionWithoutDeadline(KEY, 2)).isFalse();
+    }
+
+    @Test
+    void theLengthOfAValueDoesNotIncludeItsExpiryTime() {
+        append("FORMAT 2 0", "SET k abc UNTIL 900 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.valueLength(KEY)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k %s 0", "TXN DEL other SET k %s 0"})
+    void aLongLineIsParsedOverSeveralTurns(String line) {
+        append("FORMAT 2 0");
+        applier.apply(1, List.of(log.entry(1)));
+        append(line.formatted("\\xff".repeat(1 << 18)), "EXPIRE k 900 0");
+        int turns = 0;
+        do {
+            budget.beginTurn();
+            turns++;
+        } while (!pendingState.prepare(List.of(ByteString.copyFrom(KEY))) && turns < 1000);
+
+        assertThat(turns).isBetween(10, 20);
+        assertThat(pendingState.catchUp()).isTrue();
+        assertThat(pendingState.valueLength(KEY)).isEqualTo(1 << 18);
+        assertThat(pendingState.find(KEY).state().revision).isEqualTo(2);
+        assertThat(pendingState.find(KEY).state().deadlineMillis).isEqualTo(900);
+    }
+
+    @Test
+    void aLongTransactionIsEvaluatedOverSeveralTurns() throws TooLargeException {
+        append("FORMAT 2 0", "SET k start 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(pendingState.catchUp()).isTrue();
+        KeyStep.Builder append = KeyStep.newBuilder()
+                .setKind(StepKind.APPEND)
+                .setKey(ByteString.copyFrom(KEY))
+                .setValue(ByteString.copyFromUtf8("x"));
+        TransactionEvaluator evaluator = new TransactionEvaluator(
+                TransactionRequest.newBuilder()
+                        .addAllSteps(Collections.nCopies(1000, append.build()))
+                        .build(),
+                pendingState,
+                2000,
+                0);
+        int turns = 0;
+        do {
+            budget.beginTurn();
+        } while (!evaluator.proceed(budget) && ++turns < 1000);
+
+        assertThat(turns).isBetween(3, 10);
+        assertThat(evaluator.verdict().steps().get(999).number()).isEqualTo(1005);
+        assertThat(KeyValue.value(evaluator.changes().get(0).keyValue())).isEqualTo("start" + "x".repeat(1000));
+    }
+
+    private void append(String... lines) {
+        LineParser parser = new LineParser();
+        for (String line : lines) {
+            byte[] bytes = (line + "\n").getBytes(UTF_8);
+            parser.parse(bytes, 0, bytes.length);
+            log.append(parser.entry(1, log.lastIndex() + 1));
+        }
+    }
+
+    private static <T> Inbox<T> unused() {
+        return new Inbox<>(2, () -> {});
+    }
+}

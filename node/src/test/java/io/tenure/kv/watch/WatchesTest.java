@@ -1,0 +1,202 @@
+package io.tenure.kv.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.HistoryFeed;
+import io.tenure.model.KeyInterval;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.raft.Entry;
+import io.tenure.stage.Stage;
+import io.tenure.storage.entry.LineParser;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the simulator's small logs don't reach: bounds of memory, and nodes that must send their watchers away. */
+final class WatchesTest implements Watcher {
+    private final HistoryFeed feed = new HistoryFeed(2 << 20, () -> {}, () -> {});
+    private final List<String> told = new ArrayList<>();
+    private long nowNanos;
+    private boolean hasRoom = true;
+    private boolean isCurrent = true;
+    private final Watches watches = new Watches(feed, new StateMachine(), () -> nowNanos, () -> isCurrent);
+
+    @Override
+    public void onChanges(long index, WatchReply reply) {
+        told.add(reply.getCompacted() ? "compacted" : reply.getChangesCount() + " up to " + index);
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return hasRoom;
+    }
+
+    @Override
+    public void onNotCurrent() {
+        told.add("not current");
+    }
+
+    private boolean poll(long afterIndex) {
+        return watches.poll(
+                new KeyInterval(new byte[] {'a'}, new byte[] {'b'}),
+                WatchRequest.newBuilder()
+                        .setAfterIndex(afterIndex)
+                        .setWaitMillis(1000)
+                        .build(),
+                this);
+    }
+
+    private void pass(int seconds) {
+        nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = watches.turn();
+        }
+    }
+
+    private static List<Entry> entries(String... lines) {
+        return Stream.of(lines)
+                .map(line -> {
+                    byte[] bytes = (line + " 1\n").getBytes(StandardCharsets.UTF_8);
+                    LineParser parser = new LineParser();
+                    parser.parse(bytes, 0, bytes.length);
+                    return parser.entry(1, 1);
+                })
+                .toList();
+    }
+
+    @Test
+    void aLongLineIsParsedOverSeveralTurns() {
+        poll(0);
+        feed.onApplied(1, entries("SET a " + "\\xff".repeat(400_000)));
+        assertThat(watches.turn()).isTrue();
+        assertThat(told).isEmpty();
+        pass(0);
+        assertThat(told).containsExactly("1 up to 1");
+    }
+
+    @Test
+    void aLongLineFromTheFilesIsParsedOverSeveralTurns() {
+        poll(0);
+        feed.onApplied(2, List.of());
+        pass(0);
+        assertThat(feed.takeQuestion()).isEqualTo(1);
+        feed.answer(new HistoryFeed.Entries(1, entries("SET a " + "\\xff".repeat(400_000))));
+        assertThat(watches.turn()).isTrue();
+        assertThat(told).isEmpty();
+        pass(0);
+        assertThat(told).containsExactly("1 up to 1");
+    }
+
+    @Test
+    void progressIsToldOnlyByANodeThatKeepsUp() {
+        poll(0);
+        poll(9);
+        feed.onApplied(1, entries("SET b 1", "EXPIRE a 5"));
+        pass(1);
+        poll(2);
+        isCurrent = false;
+        pass(1);
+        assertThat(told).containsExactly("0 up to 2", "not current", "not current");
+    }
+
+    @Test
+    void aNodeThatIsCutOffTellsWhatItHasAndThenLetsNobodyWait() {
+        poll(0);
+        feed.onApplied(1, entries("SET a 1"));
+        pass(0);
+        isCurrent = false;
+        poll(0);
+        poll(1);
+        assertThat(told).containsExactly("1 up to 1", "1 up to 1", "not current");
+    }
+
+    @Test
+    void aLargeTransactionIsComparedWithManyRangesOverManyTurns() {
+        for (int i = 0; i < 1000; i++) {
+            watches.poll(
+                    new KeyInterval(
+                            ("k" + (1000 + i)).getBytes(StandardCharsets.UTF_8), "k3".getBytes(StandardCharsets.UTF_8)),
+                    WatchRequest.newBuilder().setWaitMillis(1000).build(),
+                    this);
+        }
+        pass(0);
+        feed.onApplied(1, entries("TXN" + " DEL k4".repeat(999) + " DEL k2"));
+        int turns = 1;
+        while (watches.turn()) {
+            turns++;
+        }
+        assertThat(turns).isGreaterThan(5);
+        assertThat(told).hasSize(1000).containsOnly("1 up to 1");
+    }
+
+    @Test
+    void aFullAnswerEndsBeforeATransaction() {
+        poll(0);
+        String large = "x".repeat(200_000);
+        feed.onApplied(1, entries("SET a " + large, "TXN DEL a SET a1 " + large + " DEL a2"));
+        pass(0);
+        poll(1);
+        assertThat(told).containsExactly("1 up to 1", "3 up to 2");
+    }
+
+    @Test
+    void whatMemoryHasLetGoIsReadOnceForAllWhoLackIt() {
+        poll(0);
+        poll(0);
+        feed.onApplied(1, entries("SET a 1", "SET b " + "x".repeat(5 << 20)));
+        feed.onApplied(3, entries("SET b " + "x".repeat(3 << 20)));
+        pass(0);
+        assertThat(feed.takeQuestion()).isEqualTo(1);
+        feed.answer(new HistoryFeed.Entries(1, entries("SET a 1")));
+        pass(0);
+        poll(2);
+        pass(0);
+        assertThat(feed.takeQuestion()).isEqualTo(3);
+        feed.answer(new HistoryFeed.Entries(4, List.of()));
+        pass(0);
+        assertThat(told).containsExactly("1 up to 1", "1 up to 1", "compacted");
+    }
+
+    @Test
+    void aLargeValueGoesToManyWatchersOverManyTurnsAndToNoneThatDoesNotRead() {
+        IntStream.range(0, 100).forEach(i -> poll(0));
+        feed.onApplied(1, entries("SET a " + "x".repeat(500_000)));
+        watches.turn();
+        assertThat(told).hasSize(5);
+        hasRoom = false;
+        pass(0);
+        assertThat(told).hasSize(5);
+        hasRoom = true;
+        nowNanos = watches.wakeAtNanos();
+        pass(0);
+        assertThat(told).hasSize(100).containsOnly("1 up to 1");
+    }
+
+    @Test
+    void aPollEndsAsSoonAsItsLastIndexIsApplied() {
+        watches.poll(
+                new KeyInterval(new byte[] {'x'}, null),
+                WatchRequest.newBuilder().setUntilIndex(1).setWaitMillis(1000).build(),
+                this);
+        feed.onApplied(1, entries("SET a 1", "SET b 1"));
+        pass(0);
+        assertThat(told).containsExactly("0 up to 1");
+    }
+
+    @Test
+    void pollsAreBoundedAndWithoutAnyNothingIsKept() {
+        assertThat(IntStream.range(0, 20_000).filter(i -> poll(0)).count()).isBetween(16_000L, 17_000L);
+        pass(3);
+        feed.onApplied(1, entries("SET a 1"));
+        assertThat(feed.takeApplied()).isNull();
+        assertThat(watches.wakeAtNanos()).isEqualTo(Stage.NEVER);
+        assertThat(poll(0)).isTrue();
+    }
+}

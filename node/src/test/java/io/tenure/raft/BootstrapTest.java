@@ -1,0 +1,95 @@
+package io.tenure.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** The first election of a cluster: empty nodes elect nobody before every member has been heard. */
+final class BootstrapTest {
+    private final TestNode node = TestNode.of(0, Tuning.of(3));
+
+    BootstrapTest() {
+        node.peersAreKnownEmpty = false;
+        node.boot(node.now);
+    }
+
+    @Test
+    void anEmptyNodeStandsOnlyOnceAllOthersHaveShownEmptyLogs() {
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        assertThat(standsForElection()).as("a majority of three").isFalse();
+        assertThat(node.raft().awaitedMembers()).containsExactly(2);
+        assertThat(node.eventKinds()).contains(Event.Kind.AWAITS_MEMBERS);
+        node.receive(2, Peers.preVote(0, true));
+        assertThat(standsForElection()).isTrue();
+        assertThat(node.raft().awaitedMembers()).isEmpty();
+    }
+
+    /** Whoever holds entries would not vote for an empty log: it has to lead itself. */
+    @Test
+    void aMemberWithEntriesKeepsEmptyOnesFromStanding() {
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        node.receive(2, Peers.preVote(0, false));
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        assertThat(standsForElection()).isFalse();
+        assertThat(node.raft().awaitedMembers()).containsExactly(2);
+    }
+
+    /** It need not be at the same time: an empty member that goes away again was empty. */
+    @Test
+    void eachMemberIsHeardOnce() {
+        node.wake();
+        node.receive(2, Peers.preVote(0, true));
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        assertThat(standsForElection()).isTrue();
+    }
+
+    /** One that rejoins gives no votes, but asks for some: that it holds nothing which others lack. */
+    @Test
+    void whoAsksForVotesWithAnEmptyLogHoldsNothing() {
+        node.receive(2, Peers.requestPreVote(0, EntryId.NONE));
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        assertThat(standsForElection()).isTrue();
+    }
+
+    @Test
+    void theOperatorCanVouchForAMemberThatNeverWas() {
+        node.turn(new Input.KnownEmpty(2));
+        node.wake();
+        node.receive(1, Peers.preVote(0, true));
+        assertThat(standsForElection()).isTrue();
+    }
+
+    /** There has been a leader: a majority is enough for the next. */
+    @Test
+    void aNodeWithEntriesWaitsForNobody() {
+        node.with(new HardState(0, -1, 0), 0, Lines.noOp(0));
+        node.wake();
+        node.receive(1, Peers.preVote(1, true));
+        assertThat(standsForElection()).isTrue();
+    }
+
+    @Test
+    void anEmptyNodeVotesForOneWithEntries() {
+        node.receive(1, Peers.requestVote(5, new EntryId(3, 4)));
+        assertThat(node.takeSent(Message.RequestVoteReply.class).get(0).granted())
+                .isTrue();
+    }
+
+    @Test
+    void aLoneNodeLeadsAtOnce() {
+        TestNode alone = TestNode.of(0, Tuning.of(1));
+        alone.peersAreKnownEmpty = false;
+        alone.boot(alone.now);
+        alone.wake();
+        assertThat(alone.isLeader()).isTrue();
+    }
+
+    private boolean standsForElection() {
+        return node.sentOf(Message.RequestVote.class).stream().anyMatch(request -> !request.preVote());
+    }
+}

@@ -1,0 +1,194 @@
+package io.tenure.replica;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerSender;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsTiming;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionRole;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Input;
+import io.tenure.raft.PeerMessage;
+import io.tenure.raft.Role;
+import io.tenure.server.warmup.MemoryDisk;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
+import io.tenure.transport.client.MemoryClient;
+import io.tenure.transport.peer.MalformedFrameException;
+import io.tenure.transport.peer.PeerCodec;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/** Whole nodes with the settings of real ones, but disk, network and time in memory: started, stopped and asked in microseconds. One thread. */
+final class ClusterInMemory {
+    /** Far more than are ever needed. */
+    private static final int TURNS_MAX = 2_000_000;
+
+    private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
+    private final Map<Integer, Running> running = new TreeMap<>();
+    private final Deque<Packet> wire = new ArrayDeque<>();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private long now;
+    private long requests;
+    private int turns;
+
+    private record Packet(int from, int to, ByteString frame) {}
+
+    /** A node's process. */
+    private final class Running implements PeerSender {
+        final int id;
+        final PeerCodec codec;
+        final Replica node;
+        PeerInbox inbox;
+        MemoryClient client;
+
+        Running(Settings settings) {
+            id = settings.nodeId();
+            codec = new PeerCodec(id);
+            node = new Replica(
+                    settings,
+                    new Dependencies(
+                            disks.computeIfAbsent(id, each -> new MemoryDisk()),
+                            () -> now,
+                            random.split(),
+                            SettingsTiming.LEASE_MILLIS_MAX,
+                            this::connect,
+                            Runnable::run));
+        }
+
+        private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Inbox<Input> completions) {
+            inbox = peers;
+            return this;
+        }
+
+        @Override
+        public boolean send(int peer, PeerMessage message) {
+            return wire.add(new Packet(id, peer, codec.encode(message).toByteString()));
+        }
+
+        @Override
+        public void shutOut(int peer) {
+            throw new IllegalStateException("node " + peer + " has lost what it had acknowledged");
+        }
+
+        @Override
+        public void flush() {
+            // On its way already.
+        }
+    }
+
+    /** Starts a node on what its last process has left. */
+    void start(Settings settings) {
+        Running started = new Running(settings);
+        running.put(started.id, started);
+        started.node.stages().forEach(part -> part.stage().onStart());
+        started.client =
+                new MemoryClient(started.node.identity(), started.node.gateway(), Limits.VALUE_BYTES_MAX_HIGHEST);
+        started.client.send(Hello.newBuilder()
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setRole(ConnectionRole.CLIENT)
+                .build());
+        receive(started, HelloReply.parser());
+    }
+
+    /** Ends its process, as on a stop without a farewell. */
+    void stop(int id) {
+        running.remove(id).node.stages().forEach(part -> part.stage().onClose());
+    }
+
+    /** Asks whoever leads, and again until one does. */
+    ClientReply ask(ClientRequest.Builder request) {
+        while (true) {
+            Running leader = running.get(leader());
+            leader.client.send(request.setId(++requests).build());
+            ClientReply reply = receive(leader, ClientReply.parser());
+            if (reply.getOutcome() != Outcome.NOT_LEADER && reply.getOutcome() != Outcome.NO_LEASE) {
+                return reply;
+            }
+            turn();
+        }
+    }
+
+    /** The node that leads, once there is one. */
+    int leader() {
+        await(() -> running.values().stream().anyMatch(each -> each.node.raft().role() == Role.LEADER));
+        return running.values().stream()
+                .filter(each -> each.node.raft().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow()
+                .id;
+    }
+
+    /** Lets all nodes have and apply the same. */
+    void settle() {
+        int leader = leader();
+        await(() -> {
+            long last = running.get(leader).node.raft().log().lastIndex();
+            return running.values().stream().allMatch(each -> each.node.store().appliedIndex() >= last);
+        });
+    }
+
+    private void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            turn();
+        }
+    }
+
+    private <M extends MessageLite> M receive(Running from, Parser<M> parser) {
+        M message = from.client.receive(parser);
+        for (; message == null; message = from.client.receive(parser)) {
+            turn();
+        }
+        return message;
+    }
+
+    /** Messages arrive, and each stage has its turn; if none has more to do, time passes. */
+    private void turn() {
+        if (++turns > TURNS_MAX) {
+            throw new IllegalStateException("it never comes to that");
+        }
+        int work = 0;
+        for (int waiting = wire.size(); waiting > 0; waiting--) {
+            work++;
+            deliver(wire.remove());
+        }
+        long next = Stage.NEVER;
+        for (Running each : running.values()) {
+            for (Replica.Part part : each.node.stages()) {
+                work += part.stage().doWork();
+                next = Math.min(next, part.stage().wakeAtNanos());
+            }
+        }
+        if (work == 0 && wire.isEmpty()) {
+            now = Math.max(now + 1, next);
+        }
+    }
+
+    private void deliver(Packet packet) {
+        Running to = running.get(packet.to);
+        if (to != null && running.containsKey(packet.from)) {
+            try {
+                PeerMessage message = to.codec.decode(packet.from, PeerFrame.parseFrom(packet.frame));
+                to.inbox.offer(packet.from, message);
+            } catch (MalformedFrameException | InvalidProtocolBufferException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+}

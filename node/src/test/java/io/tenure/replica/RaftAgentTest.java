@@ -1,0 +1,391 @@
+package io.tenure.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.cluster.MemberFormats;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerRepairs;
+import io.tenure.cluster.PeerSender;
+import io.tenure.cluster.RepairMessage;
+import io.tenure.config.Settings;
+import io.tenure.gateway.ClientRing;
+import io.tenure.gateway.Write;
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.PendingClusterTime;
+import io.tenure.model.PlacementBoard;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.Event;
+import io.tenure.raft.HardState;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.PeerMessage;
+import io.tenure.raft.Persist;
+import io.tenure.raft.Raft;
+import io.tenure.raft.RaftLog;
+import io.tenure.raft.Recovered;
+import io.tenure.raft.TimeReading;
+import io.tenure.replica.dump.NodeListener;
+import io.tenure.replica.placement.LeaderPlacement;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.Operation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+final class RaftAgentTest {
+    private static final String SETTINGS = """
+            nodeId: 0
+            clusterId: test
+            members:
+              - {id: 0, peer: "127.0.0.1:1", client: "127.0.0.1:2"}
+              - {id: 1, peer: "127.0.0.1:3", client: "127.0.0.1:4"}
+              - {id: 2, peer: "127.0.0.1:5", client: "127.0.0.1:6"}
+            """;
+
+    private final PeerInbox peers = new PeerInbox(List.of(1, 2), 16, () -> {});
+    private final Inbox<Persist> journal = new Inbox<>(16, () -> {});
+    private final PeerRepairs repairs = new PeerRepairs(() -> {}, () -> {});
+    private final AtomicLong persistedSeq = new AtomicLong();
+    private final ClientRing clients = new ClientRing(1 << 16, 1 << 20);
+    private final Inbox<ApplyBatch> applier = new Inbox<>(16, () -> {});
+    private final Inbox<Response> replies = new Inbox<>(RaftRings.REPLIES_MAX, () -> {});
+    private final List<PeerMessage> sent = new ArrayList<>();
+    private final AtomicLong clock = new AtomicLong();
+    private final StateMachine store = new StateMachine();
+    private final RaftAgent agent = agent();
+
+    /**
+     * A follower learns that entries are committed before it has them on disk, where others may still stand in their place. A peer
+     * that repairs its files gets what is on disk, and must not take that for committed.
+     */
+    @Test
+    void aPeerThatRepairsItselfIsToldOfNoMoreCommittedEntriesThanTheJournalHas() {
+        List<Entry> entries = List.of(LineEncoder.noOp(1), LineEncoder.set("x", "1", 0, 0, 1));
+        peers.offer(1, new Message.AppendEntry(1, EntryId.NONE, entries, 2, 0, 0, 1));
+        agent.doWork();
+        assertThat(agent.raft().commitIndex()).isEqualTo(2);
+        assertThat(committedInAnswer()).isZero();
+
+        journal.drain(persist -> persistedSeq.set(persist.seq()), 16);
+        assertThat(persistedSeq).hasPositiveValue();
+        agent.doWork();
+        assertThat(committedInAnswer()).isEqualTo(2);
+    }
+
+    /** Nobody's flood causes an election. */
+    @Test
+    void aLeaderIsHeardThroughTheFloodOfAnotherMember() {
+        PeerMessage flood = RepairMessage.Request.entries(1);
+        int taken = 0;
+        while (peers.offer(2, flood)) {
+            taken++;
+        }
+        assertThat(taken).isPositive();
+
+        assertThat(peers.offer(1, new Message.AppendEntry(1, EntryId.NONE, List.of(), 0, 0, 0, 1)))
+                .isTrue();
+        agent.doWork();
+
+        assertThat(agent.raft().leader()).isEqualTo(1);
+    }
+
+    /** Later another leader may have given the same id to somebody else. */
+    @Test
+    void aSessionIsOpenedInTheTurnThatAllowsItThoughTheApplierHasNoRoom() {
+        lead();
+        clients.offerOpenSession(77);
+        agent.doWork();
+        ApplyBatch nothing = new ApplyBatch(0, 0, false, 1, null, List.of(), null, List.of(), List.of(), List.of());
+        while (applier.hasRoom()) {
+            applier.offer(nothing);
+        }
+        Message.AppendEntry round = (Message.AppendEntry) sent.get(sent.size() - 1);
+        peers.offer(1, ack(round));
+        agent.doWork();
+
+        Reply reply = onlyReply();
+        assertThat(reply.outcome()).isEqualTo(Outcome.DONE);
+        assertThat(reply.session()).isEqualTo((agent.raft().currentTerm() + 1) << 32 | 1);
+    }
+
+    /** It would else send the entry to nobody, and have a longer log than all who stand, whom it could not vote for then. */
+    @Test
+    void aLeaderThatSleptThroughItsLeaseTakesNoWriteInBeforeItStepsDown() {
+        lead();
+        clock.addAndGet(10_000_000_000L);
+        Write write = new Write();
+        write.begin(Operation.SET, 1, 1, 1);
+        clients.offerWrite(77, write);
+        agent.doWork();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    /** It was deposed, and has not heard of it. */
+    @Test
+    void aLeaderTakesNoWriteOfASessionThatALaterOneHasOpened() {
+        lead();
+        long later = agent.raft().currentTerm() + 1;
+        Write write = new Write();
+        write.begin(Operation.SET, (later + 1) << 32 | 1, 1, 1);
+        clients.offerWrite(77, write);
+        agent.doWork();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    /** Else they would wait until all others that are overdue are gone. */
+    @Test
+    void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
+        lead();
+        store.startLoad();
+        for (int key = 1000; key < 2000; key++) {
+            store.load(KeyValue.stamp(KeyValue.of("k" + key, "v"), 1, 1));
+        }
+        store.finishLoad(1);
+        List<String> lines = new ArrayList<>();
+        Consumer<Input> step = input -> {
+            if (input instanceof Input.Propose propose) {
+                Entry line = propose.entry();
+                lines.add(new String(line.bytes(), line.offset(), "TXN DEL k1000".length(), StandardCharsets.UTF_8));
+            } else {
+                agent.raft().step(clock.get(), input);
+            }
+        };
+        ClientRequests requests = new ClientRequests(
+                agent.raft(), new SessionTable(16, 16), store, rules(), clock::get, step, answer -> {});
+        Runnable turn = () -> {
+            requests.take(clock.addAndGet(10_000_000), clients, 1);
+            agent.raft().finishTurn();
+        };
+
+        for (int turns = 0; turns < 10 && lines.size() < 2; turns++) {
+            turn.run();
+        }
+        requests.refuse(Input.NO_TICKET, Outcome.BUSY);
+        turn.run();
+
+        assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
+    }
+
+    @Test
+    void aLargeValueIsEncodedOverSeveralTurnsAndLaterWritesWaitForIt() {
+        lead();
+        offerSet(77, new byte[1 << 20]);
+        offerSet(78, new byte[] {'v'});
+        agent.doWork();
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+
+        for (int turns = 0; agent.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(100);
+        }
+        assertThat(agent.raft().log().entry(2).length()).isEqualTo("SET k  0\n".length() + (6 << 20));
+        assertThat(agent.raft().log().entry(3).number()).isEqualTo(78);
+    }
+
+    @Test
+    void aHalfEncodedWriteIsRefusedIfTheTermEnds() {
+        lead();
+        offerSet(77, new byte[1 << 20]);
+        agent.doWork();
+        peers.offer(1, new Message.AppendEntry(1, new EntryId(1, 0), List.of(), 1, 0, 0, 1));
+        agent.doWork();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aRetryThatArrivesWhileItsTransactionIsHalfEvaluatedIsNotAppendedAgain() {
+        beginLongTransaction();
+        offerLongTransaction(78);
+        for (int turns = 0; agent.doWork() > 0; turns++) {
+            assertThat(turns).isLessThan(100);
+        }
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(2);
+        assertThat(new String(agent.raft().log().entry(2).bytes(), StandardCharsets.UTF_8))
+                .isEqualTo("SET n 1 0\n");
+        assertThat(replies.isEmpty()).as("nobody is refused").isTrue();
+    }
+
+    @Test
+    void aHalfEvaluatedTransactionIsRefusedIfTheTermEnds() {
+        beginLongTransaction();
+        peers.offer(1, new Message.AppendEntry(1, new EntryId(1, 0), List.of(), 1, 0, 0, 1));
+        assertThat(agent.doWork()).as("work left").isZero();
+
+        assertThat(onlyReply().outcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    private void beginLongTransaction() {
+        lead();
+        new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
+                .apply(1, List.of(LineEncoder.formatSwitch(0)));
+        offerLongTransaction(77);
+        assertThat(agent.doWork()).as("work left").isPositive();
+        assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
+    }
+
+    /** It adds 1 to a counter, and then reads more keys than one turn allows. */
+    private void offerLongTransaction(long ticket) {
+        KeyStep read = KeyStep.newBuilder()
+                .setKind(StepKind.GET)
+                .setKey(ByteString.copyFrom(new byte[4096]))
+                .build();
+        TransactionRequest.Builder transaction = TransactionRequest.newBuilder()
+                .setSession(1)
+                .setBirthIndex(1)
+                .setNumber(1)
+                .addSteps(KeyStep.newBuilder()
+                        .setKind(StepKind.ADD)
+                        .setKey(ByteString.copyFromUtf8("n"))
+                        .setAmount(1))
+                .addAllSteps(Collections.nCopies(999, read));
+        assertThat(clients.offer(
+                        ticket,
+                        ClientRequest.newBuilder().setTransaction(transaction).build()))
+                .isTrue();
+    }
+
+    private void offerSet(long ticket, byte[] value) {
+        Write write = new Write();
+        write.begin(Operation.SET, 1, 1, ticket);
+        write.key().wrap(new byte[] {'k'});
+        write.value().wrap(value);
+        assertThat(clients.offerWrite(ticket, write)).isTrue();
+    }
+
+    private Reply onlyReply() {
+        List<Response> answers = new ArrayList<>();
+        replies.drain(answers::add, 16);
+        assertThat(answers).hasSize(1);
+        return (Reply) answers.get(0);
+    }
+
+    /** Has this node elected by node 1, and its first entry committed. */
+    private void lead() {
+        clock.set(10_000_000_000L);
+        agent.doWork();
+        peers.offer(1, new Message.RequestVoteReply(-1, true, true, 0, List.of()));
+        agent.doWork();
+        force();
+        peers.offer(1, new Message.RequestVoteReply(0, false, true, 0, List.of()));
+        agent.doWork();
+        force();
+        peers.offer(1, ack((Message.AppendEntry) sent.get(sent.size() - 1)));
+        agent.doWork();
+        assertThat(agent.raft().commitIndex()).isEqualTo(1);
+    }
+
+    private void force() {
+        journal.drain(persist -> persistedSeq.set(persist.seq()), 16);
+        agent.doWork();
+    }
+
+    private static Message.AppendEntryReply ack(Message.AppendEntry append) {
+        long last = append.prev().index() + append.entries().size();
+        return new Message.AppendEntryReply(append.term(), append.seq(), true, true, last, last, EntryId.NONE, false);
+    }
+
+    private long committedInAnswer() {
+        peers.offer(2, RepairMessage.Request.entries(1));
+        agent.doWork();
+        List<PeerRepairs.Question> questions = new ArrayList<>();
+        repairs.drainQuestions(questions::add);
+        assertThat(questions).hasSize(1);
+        return questions.get(0).commitIndex();
+    }
+
+    private RaftAgent agent() {
+        Settings settings = Settings.parse("node0.yaml", SETTINGS);
+        Raft raft = new Raft(
+                settings.toParameters(),
+                new Recovered(HardState.INITIAL, 0, new RaftLog()),
+                LineEncoder::noOp,
+                new SplittableRandom(1),
+                0);
+        settings.peerIds().forEach(peer -> raft.step(0, new Input.KnownEmpty(peer)));
+        RaftRings rings = new RaftRings(
+                peers,
+                clients,
+                new Inbox<>(16, () -> {}),
+                persistedSeq,
+                journal,
+                new Inbox<>(16, () -> {}),
+                repairs,
+                new Notes(),
+                applier,
+                replies,
+                new AtomicReference<>(),
+                new AtomicReference<>(),
+                new AtomicLong(),
+                new AtomicReference<>(),
+                new AtomicReference<>(),
+                store,
+                new AtomicReference<>(DiskSpace.UNKNOWN),
+                new PendingClusterTime(TimeReading.ZERO, () -> {}),
+                new Inbox<>(16, () -> {}));
+        SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
+        LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
+        return new RaftAgent(
+                raft, new SessionTable(16, 16), snapshots, placement, rules(), clock::get, rings, new Silent());
+    }
+
+    private static TransactionRules rules() {
+        return new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
+    }
+
+    /** Takes every message, and brings none anywhere. */
+    private final class Notes implements PeerSender {
+        @Override
+        public boolean send(int peer, PeerMessage message) {
+            sent.add(message);
+            return true;
+        }
+
+        @Override
+        public void shutOut(int peer) {}
+
+        @Override
+        public void flush() {}
+    }
+
+    private static final class Silent implements NodeListener {
+        @Override
+        public void event(Event event) {}
+
+        @Override
+        public void rpcFailed(int peer) {}
+
+        @Override
+        public void applied(long firstIndex, List<Entry> entries, boolean leader) {}
+
+        @Override
+        public void received(String operation, String key, String value) {}
+    }
+}

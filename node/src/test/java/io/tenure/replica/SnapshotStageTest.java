@@ -1,0 +1,152 @@
+package io.tenure.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotTask;
+import io.tenure.model.SnapshotValues;
+import io.tenure.model.WrittenSnapshot;
+import io.tenure.raft.EntryId;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
+import io.tenure.stage.Wakeup;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.RefusingDisk;
+import io.tenure.storage.entry.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Snapshots at their pace; and on a disk that becomes full: given up without a trace, and written when next asked for. */
+final class SnapshotStageTest {
+    private static final long LEFT_BYTES_MIN = 5_000;
+    private static final EntryId LAST = new EntryId(7, 2);
+    private static final int VALUES = 2_000;
+    private static final long NANOS_A_VALUE = 3_000;
+
+    @TempDir
+    private Path folder;
+
+    private final RefusingDisk disk = new RefusingDisk(new FileDisk());
+    private final Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
+    private final List<WrittenSnapshot> written = new ArrayList<>();
+    private long nowNanos;
+    private int opened;
+    private int closed;
+
+    private SnapshotStage stage() {
+        return new SnapshotStage(
+                disk,
+                folder.toString(),
+                () -> nowNanos,
+                1L << 40,
+                LEFT_BYTES_MIN,
+                tasks,
+                new StateMachine(),
+                Runnable::run,
+                new Wakeup(),
+                written::add);
+    }
+
+    private void ask() {
+        opened++;
+        tasks.offer(new SnapshotTask.Write(new SnapshotHeader(LAST, 0, 0, 0), List.of(), new SnapshotValues() {
+            private int at = -1;
+
+            @Override
+            public boolean prepare() {
+                return false;
+            }
+
+            @Override
+            public boolean next() {
+                return ++at < VALUES;
+            }
+
+            @Override
+            public byte[] keyValue() {
+                nowNanos += NANOS_A_VALUE;
+                return KeyValue.of("key" + (10_000 + at), "v".repeat(1_000));
+            }
+
+            @Override
+            public void close() {
+                closed++;
+            }
+        }));
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(path -> path.getFileName().toString()).toList();
+        }
+    }
+
+    private void run(SnapshotStage stage) {
+        int before = written.size();
+        for (int turn = 0; written.size() == before; turn++) {
+            assertThat(turn).isLessThan(100_000);
+            long beginNanos = nowNanos;
+            stage.doWork();
+            if (stage.wakeAtNanos() != Stage.NEVER) {
+                assertThat(stage.wakeAtNanos() - nowNanos).isGreaterThanOrEqualTo(nowNanos - beginNanos);
+                nowNanos = stage.wakeAtNanos();
+            }
+        }
+    }
+
+    /** So that it takes half a processor at most, however fast it may write, and never makes up for lost time in a burst. */
+    @Test
+    void restsAsLongAsItWorks() {
+        ask();
+        run(stage());
+        assertThat(nowNanos).isGreaterThan(VALUES * 3 / 2 * NANOS_A_VALUE);
+    }
+
+    /** Nothing is written, but whoever ordered it learns that it won't be. */
+    @Test
+    void whatTheApplierDeclinesIsToldAsGivenUp() throws IOException {
+        SnapshotStage stage = stage();
+        tasks.offer(new SnapshotTask.Decline(LAST));
+        run(stage);
+        assertThat(written).containsExactly(new WrittenSnapshot(LAST, 0));
+        assertThat(names()).isEmpty();
+    }
+
+    /** One ring of the bell may stand for both. */
+    @Test
+    void takesTheNextTaskInTheNextTurn() {
+        SnapshotStage stage = stage();
+        tasks.offer(new SnapshotTask.Decline(LAST));
+        tasks.offer(new SnapshotTask.Decline(LAST));
+        assertThat(stage.doWork()).isPositive();
+        assertThat(written).hasSize(1);
+        assertThat(stage.doWork()).isPositive();
+        assertThat(written).hasSize(2);
+        assertThat(stage.doWork()).isZero();
+    }
+
+    @Test
+    void isGivenUpForLackOfRoomAndWrittenTheNextTime() throws IOException {
+        SnapshotStage stage = stage();
+        for (long bytesLeft : new long[] {0, LEFT_BYTES_MIN - 1, LEFT_BYTES_MIN, 700_000, 1_500_000}) {
+            disk.refuseAfterBytes(bytesLeft);
+            ask();
+            run(stage);
+            assertThat(written).last().as("%d bytes left", bytesLeft).isEqualTo(new WrittenSnapshot(LAST, 0));
+            assertThat(names()).as("%d bytes left", bytesLeft).isEmpty();
+        }
+        disk.refuseAfterBytes(Long.MAX_VALUE);
+        ask();
+        run(stage);
+        assertThat(written.get(written.size() - 1).bytes()).isGreaterThan(2_000_000);
+        assertThat(names()).containsExactly("snapshot.tmp");
+        assertThat(closed).isEqualTo(opened);
+    }
+}

@@ -1,0 +1,116 @@
+package io.tenure.replica.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.replica.placement.LeaderChoice.Candidate;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Nodes 0 and 1 are wanted alike, node 2 more. Times are seconds; a node must have been well for ten of them. */
+final class LeaderChoiceTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final double UNKNOWN = Double.NaN;
+
+    private final LeaderChoice choice = new LeaderChoice(10 * SECOND, Map.of(0, 1, 1, 1, 2, 5));
+    private long term;
+
+    @Test
+    void leadershipGoesToTheHighestRankOnceItHasBeenWellForAWhile() {
+        lead(0, 0);
+        assertThat(choose(0, true)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(choose(9, true)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(choose(10, true)).isEqualTo(2);
+    }
+
+    @Test
+    void theWhileBeginsAnewWithEachInterruption() {
+        lead(0, 0);
+        choose(0, true);
+        choose(9, false);
+        assertThat(choose(10, true)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(choose(19, true)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(choose(20, true)).isEqualTo(2);
+    }
+
+    @Test
+    void theWhileDoublesWithEachFailureUpToALimit() {
+        lead(0, 0);
+        long now = 0;
+        for (int whiles : new int[] {1, 2, 4, 8, 16, 32, 64, 64}) {
+            choose(now, true);
+            assertThat(choose(now + 10L * whiles - 1, true)).isEqualTo(LeaderChoice.NOBODY);
+            now += 10L * whiles;
+            assertThat(choose(now, true)).isEqualTo(2);
+            choice.onFailure(2);
+        }
+    }
+
+    @Test
+    void whoLedForAShortTimeHasFailedAndWhoLedForLongHasNot() {
+        lead(0, 2);
+        choice.onLeader(5 * SECOND, 2, term);
+        lead(6, 0);
+        choose(6, true);
+        assertThat(choose(25, true)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(choose(26, true)).isEqualTo(2);
+
+        lead(26, 2);
+        choice.onLeader(126 * SECOND, 2, term);
+        lead(127, 0);
+        choose(127, true);
+        assertThat(choose(137, true)).isEqualTo(2);
+    }
+
+    @Test
+    void toMakeRoomForAHigherRankIsNoFailure() {
+        LeaderChoice ranked = new LeaderChoice(10 * SECOND, Map.of(0, 1, 1, 2, 2, 3));
+        ranked.onLeader(0, 1, 1);
+        ranked.onLeader(SECOND, 2, 2);
+        ranked.onLeader(200 * SECOND, 0, 3);
+        List<Candidate> others = List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, false, UNKNOWN));
+        ranked.choose(200 * SECOND, new Candidate(0, true, UNKNOWN), others);
+        assertThat(ranked.choose(210 * SECOND, new Candidate(0, true, UNKNOWN), others))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void amongEqualsLeadershipGoesWhereClientsWaitClearlyLess() {
+        assertThat(chosenByWait(100, 81)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(100, 79)).isEqualTo(1);
+        assertThat(chosenByWait(1, 0.5)).as("half a millisecond").isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(UNKNOWN, 1)).isEqualTo(LeaderChoice.NOBODY);
+        assertThat(chosenByWait(100, UNKNOWN)).isEqualTo(LeaderChoice.NOBODY);
+    }
+
+    @Test
+    void nobodyIsFastEnoughToLeadInPlaceOfAHigherRank() {
+        lead(0, 2);
+        List<Candidate> others = List.of(new Candidate(0, true, 1e6), new Candidate(1, true, 1e6));
+        choice.choose(0, new Candidate(2, true, 1e9), others);
+        assertThat(choice.choose(1000 * SECOND, new Candidate(2, true, 1e9), others))
+                .isEqualTo(LeaderChoice.NOBODY);
+    }
+
+    /** Node 0 leads; what clients wait there and at node 1, in milliseconds. */
+    private int chosenByWait(double presentMillis, double otherMillis) {
+        LeaderChoice fresh = new LeaderChoice(10 * SECOND, Map.of(0, 0, 1, 0));
+        fresh.onLeader(0, 0, 1);
+        Candidate present = new Candidate(0, true, presentMillis * 1e6);
+        List<Candidate> others = List.of(new Candidate(1, true, otherMillis * 1e6));
+        fresh.choose(0, present, others);
+        return fresh.choose(10 * SECOND, present, others);
+    }
+
+    private void lead(long seconds, int node) {
+        choice.onLeader(seconds * SECOND, node, ++term);
+    }
+
+    /** Node 0 leads, node 1 is well, node 2 perhaps. */
+    private int choose(long seconds, boolean isWell) {
+        return choice.choose(
+                seconds * SECOND,
+                new Candidate(0, true, UNKNOWN),
+                List.of(new Candidate(1, true, UNKNOWN), new Candidate(2, isWell, UNKNOWN)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.model.SessionRecord;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.model.SnapshotVisitor;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Repairs that lead nowhere come to an end; others go on for ever. */
+class CorruptionHistoryTest {
+    private static final SnapshotVisitor NOBODY = new SnapshotVisitor() {
+        @Override
+        public void begin(SnapshotHeader header) {}
+
+        @Override
+        public void session(SessionRecord session) {}
+
+        @Override
+        public void value(byte[] keyValue) {}
+    };
+
+    @TempDir
+    private Path folder;
+
+    private final CorruptionHistory record = new CorruptionHistory();
+
+    @Test
+    void thePlaceThatIsDamagedAgainAndAgainEndsIt() throws IOException {
+        CorruptionException damage = damageOf("a");
+        for (int i = 0; i < 3; i++) {
+            record.add(damage, false);
+        }
+        assertThatThrownBy(() -> record.add(damage, false))
+                .isInstanceOf(StorageException.class)
+                .isNotInstanceOf(CorruptionException.class)
+                .hasMessageContaining(damage.place())
+                .hasMessageContaining("after 3 repairs in a row");
+    }
+
+    @Test
+    void otherPlacesAndCleanPassesInBetweenAreProgress() throws IOException {
+        CorruptionException one = damageOf("a");
+        CorruptionException other = damageOf("b");
+        assertThatCode(() -> {
+                    for (int i = 0; i < 10; i++) {
+                        record.add(one, false);
+                        record.add(other, false);
+                    }
+                    for (int i = 0; i < 10; i++) {
+                        record.add(one, true);
+                    }
+                })
+                .doesNotThrowAnyException();
+    }
+
+    /** As a running node comes upon it, when it loads a snapshot. */
+    private CorruptionException damageOf(String node) throws IOException {
+        Path snapshot = Files.createDirectories(folder.resolve(node)).resolve("snapshot.txt");
+        Files.writeString(snapshot, "rotten\n");
+        try {
+            Snapshots.readInstalled(new FileDisk(), folder.resolve(node).toString(), NOBODY);
+            throw new AssertionError("a rotten snapshot was read");
+        } catch (CorruptionException e) {
+            return e;
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.Condition;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.RequestId;
+import io.tenure.client.Step;
+import io.tenure.client.StepResult;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import io.tenure.client.Transaction;
+import io.tenure.client.Versioned;
+import io.tenure.client.WriteResult;
+import io.tenure.config.Settings;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.wal.JournalCheck;
+import io.tenure.transport.FreePorts;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every kind of write, with a whole node and the SDK. */
+final class OperationsTest {
+    /** The first that the first leader of a cluster issues, but for those of clients here. */
+    private static final long SESSION = (1L << 32) + 1000;
+
+    @TempDir
+    private Path folder;
+
+    private TenureNode node;
+    private TenureClient client;
+
+    private void start(String more) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        node = TenureNode.start(Settings.parse(
+                "node0.yaml",
+                "nodeId: 0\nclusterId: test\nmembers: [{id: 0, peer: '127.0.0.1:" + ports.get(0)
+                        + "', client: '127.0.0.1:" + ports.get(1) + "'}]\ndataDir: '" + folder + "'\n" + more));
+        client = TenureClient.connect("127.0.0.1:" + ports.get(1));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        node.close();
+    }
+
+    private Path file(String name) {
+        return folder.resolve("logs_node_0").resolve(name);
+    }
+
+    @Test
+    void theExamplesPrintWhatTheirPageSaysAndTheLogTellsEffects() throws IOException {
+        start("");
+        checkExample("java-sdk.md", "OperationsExample", OperationsExample::run);
+        // A slow machine may add NO-OPs, by resends and elections.
+        assertThat(Files.readAllLines(file("logs.txt")))
+                .map(line -> line.replaceAll(" \\d+$", ""))
+                .filteredOn(line -> !line.equals("NO-OP"))
+                .containsExactly(
+                        "FORMAT 2",
+                        "SET visits 1",
+                        "SET visits 11",
+                        "SET lock sam",
+                        "DEL lock",
+                        "TXN SET drake 0 SET sam 100",
+                        "TXN SET sam 70 SET drake 30 DEL visits",
+                        "SET \\xff \\e");
+    }
+
+    private void checkExample(String page, String name, BiConsumer<TenureClient, PrintStream> example)
+            throws IOException {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        example.accept(client, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        List<String> code = Files.readAllLines(Path.of("src/test/java/io/tenure/server/" + name + ".java")).stream()
+                .filter(line -> line.startsWith(" ".repeat(8)))
+                .map(line -> line.substring(8))
+                .toList();
+        assertThat(Files.readAllLines(Path.of("../docs", page)))
+                .filteredOn(line -> !line.isEmpty())
+                .containsSequence(code);
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .isEqualTo(code.stream()
+                        .filter(line -> line.contains("; // "))
+                        .map(line -> line.replaceAll(".*; // ", ""))
+                        .toList());
+    }
+
+    @Test
+    void theExamplesOfRangesAndRecipesPrintWhatTheirPageSays() throws IOException {
+        start("");
+        checkExample("java-sdk.md", "RangesExample", RangesExample::run);
+        checkExample("recipes.md", "RecipesExample", RecipesExample::run);
+    }
+
+    @Test
+    void aFolderOfTheFirstReleaseGoesOnAsItIsAndThenSwitches() throws IOException {
+        Files.createDirectories(file(""));
+        for (String name : List.of("logs.txt", "logs.idx", "metadata.txt", "metadata.copy.txt", "snapshot.txt")) {
+            Files.copy(Path.of("src/test/resources/folders/3c7dadc", name), file(name));
+        }
+        List<String> keys = List.of("\uff21", "\ud83d\ude00", "name3", "hits");
+        start("formatMax: 1\nsnapshots: {everyLogBytes: 1KiB}");
+        assertThat(client.getAll(keys))
+                .map(found -> found.value().orElseThrow())
+                .containsExactly("wide", "face", "Aujla Singh", "41");
+        assertThat(client.getAll(keys)).allMatch(found -> found.revision() == Versioned.NO_REVISION);
+        assertThatThrownBy(() -> client.add("hits", 1))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("until node 0 is upgraded");
+        assertThat(nextSnapshot())
+                .startsWith("tenure-snapshot 1\n")
+                .contains("SET \ud83d\ude00 face\nSET \uff21 wide\n");
+        assertThat(Files.readString(file("metadata.txt"))).contains("\ncluster test\n");
+        stop();
+
+        start("snapshots: {everyLogBytes: 1KiB}");
+        assertThat(client.add("hits", 1).sum()).isEqualTo(42);
+        long switchIndex = Files.readAllLines(file("logs.txt")).stream()
+                        .takeWhile(line -> !line.startsWith("FORMAT 2 "))
+                        .count()
+                + 1;
+        assertThat(nextSnapshot())
+                .startsWith("tenure-snapshot 2\n")
+                .contains("SET \uff21 wide " + switchIndex + "\nSET \ud83d\ude00 face " + switchIndex + "\n");
+        List<Versioned> before = client.getAll(keys);
+        stop();
+
+        assertThat(JournalCheck.check(new FileDisk(), file("").toString()).problems())
+                .isEmpty();
+        assertThat(Files.readString(file("metadata.txt")))
+                .startsWith("format 2\n")
+                .doesNotContain("\ncluster test\n");
+        start("formatMax: 1");
+        assertThat(client.getAll(keys)).isEqualTo(before);
+        assertThat(client.delete("name3", Condition.hasRevision("name3", switchIndex))
+                        .changed())
+                .isTrue();
+    }
+
+    /** Writes until a snapshot has all that was written before. */
+    private String nextSnapshot() throws IOException {
+        String mark = "mark" + client.set("filler", "").index() + "x".repeat(200);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!Files.exists(file("snapshot.txt"))
+                || !Files.readString(file("snapshot.txt")).contains(mark)) {
+            assertThat(System.nanoTime() - deadline).isNegative();
+            client.set("filler", mark);
+        }
+        return Files.readString(file("snapshot.txt"));
+    }
+
+    @Test
+    void whoAsksAgainGetsTheFirstAnswerAfterASnapshotAndARestart() throws Exception {
+        start("snapshots: {everyLogBytes: 1KiB}");
+        List<RequestId> asked = new ArrayList<>();
+        for (Transaction each : List.of(
+                Transaction.of(Step.add("n", -5)),
+                Transaction.of(Step.append("n", " m")),
+                Transaction.when(Condition.absent("n")).then(Step.set("n", "late")),
+                Transaction.of(Step.delete("n")),
+                Transaction.of(Step.delete("n")))) {
+            asked.add(stored(new RequestId(SESSION, 0, asked.size() + 1L, each)));
+        }
+        List<WriteResult> first = asked.stream().map(client::ask).toList();
+        assertThat(first)
+                .map(OperationsTest::told)
+                .containsExactly(
+                        "true true [-5]", "true true [4]", "false false []", "true true [0]", "true false [0]");
+        nextSnapshot();
+        stop();
+        start("");
+        for (int i = 0; i < asked.size(); i++) {
+            WriteResult again = client.ask(asked.get(i));
+            assertThat(told(again)).isEqualTo(told(first.get(i)));
+            assertThat(again.index()).isEqualTo(first.get(i).index());
+        }
+        assertThat(client.get("n")).isEmpty();
+    }
+
+    private static String told(WriteResult result) {
+        return result.held() + " " + result.changed() + " "
+                + result.steps().stream().map(StepResult::number).toList();
+    }
+
+    private static RequestId stored(RequestId id) throws IOException, ClassNotFoundException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(id);
+        }
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
+            return (RequestId) in.readObject();
+        }
+    }
+
+    @Test
+    void whatIsNoNumberOrTooMuchChangesNothing() throws IOException {
+        start("");
+        for (String value :
+                List.of("", "-", "x", "01", "+1", "-0", "1.0", " 1", "9223372036854775807", "18446744073709551617")) {
+            client.set("n", value);
+            assertThat(client.execute(Transaction.of(Step.set("other", "1"), Step.add("n", 1)))
+                            .held())
+                    .as(value)
+                    .isFalse();
+        }
+        assertThat(client.add("least", Long.MIN_VALUE).sum()).isEqualTo(Long.MIN_VALUE);
+        assertThat(client.add("least", -1).held()).isFalse();
+        Transaction most = Transaction.of(IntStream.range(0, 1000)
+                .mapToObj(i -> Step.set("k" + i, "v".repeat(1000)))
+                .toList());
+        assertThat(client.execute(most).changed()).isTrue();
+        refused(() -> client.execute(most.then(Step.set("other", "1"))), "at most 1000");
+        String large = "x".repeat(1 << 20);
+        client.set("large", large);
+        refused(() -> client.execute(Transaction.of(Step.append("large", "x"))), "at most 1048576");
+        refused(() -> client.setAll(Map.of("a", large, "other", "x".repeat(5000))), "writes more than 1052672");
+        refused(() -> client.setAll(Map.of("a", large, "other", large)), "the limit is");
+        refused(() -> client.getAll(Collections.nCopies(9, "large")), "fewer keys");
+        refused(() -> client.execute(Transaction.of(Collections.nCopies(9, Step.get("large")))), "fewer keys");
+        client.setBytes(new byte[] {'b'}, new byte[] {-1});
+        refused(() -> client.get("b"), "the value of key \"b\" is not valid UTF-8");
+        assertThat(client.get("other")).isEmpty();
+    }
+
+    private static void refused(Runnable call, String reason) {
+        assertThatThrownBy(call::run).isInstanceOf(TenureException.class).hasMessageContaining(reason);
+    }
+
+    @Test
+    void largeValuesAreNotCopiedUnlessTheyAreAskedFor() throws IOException {
+        start("");
+        client.set("a", "x".repeat(1 << 20));
+        client.set("b", "x".repeat(1 << 20));
+        List<Condition> present = IntStream.range(0, 100)
+                .mapToObj(i -> Condition.present(i % 2 == 0 ? "a" : "b"))
+                .toList();
+        assertThat(client.execute(Transaction.when(present).then(Step.add("n", 1)))
+                        .changed())
+                .isTrue();
+        assertThat(client.execute(Transaction.when(present).then(Step.delete("a"), Step.delete("b")))
+                        .changed())
+                .isTrue();
+    }
+}

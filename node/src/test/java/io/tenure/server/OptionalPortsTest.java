@@ -1,0 +1,64 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.TenureClient;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What becomes of a start whose port for Redis or HTTP is another program's. */
+@Tag("slow")
+final class OptionalPortsTest {
+    @TempDir
+    private Path folder;
+
+    private Settings settings(String more) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        return Settings.parse("node0.yaml", """
+                %s
+                nodeId: 0
+                clusterId: test
+                dataDir: '%s'
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                """.formatted(more, folder, ports.get(0), ports.get(1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"redis, port", "redis, clusterPort", "http, port"})
+    void aTakenPortIsRefusedByItsLineUnlessItIsOptional(String group, String key) throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String named = group + ": {" + key + ": " + other.getLocalPort();
+            assertThatThrownBy(() -> TenureNode.start(settings(named + "}")))
+                    .isInstanceOf(SettingsException.class)
+                    .hasMessageStartingWith(
+                            "node0.yaml:1: " + group + "." + key + ": 127.0.0.1:" + other.getLocalPort())
+                    .hasMessageContaining("already in use");
+            try (TenureNode node = TenureNode.start(settings(named + ", optional: true}"));
+                    TenureClient client = TenureClient.connect("127.0.0.1:" + node.clientPort())) {
+                client.set("k", "v");
+                assertThat(client.get("k")).contains("v");
+            }
+        }
+    }
+
+    @Test
+    void portsAreOffUntilNamedAndOnLoopbackWhateverPeersAreBoundTo() throws Exception {
+        assertThat(settings("").listeners()).isOne();
+        Settings named = settings("bindAddress: 0.0.0.0\nredis: {port: 1}\nhttp: {port: 2}");
+        assertThat(named.summary()).contains("Redis on 127.0.0.1:1, HTTP on 127.0.0.1:2");
+        assertThatThrownBy(() -> settings("redis: {port: 1}\nhttp: {port: 1}"))
+                .hasMessageContaining("node0.yaml:2: http.port: 1 is not allowed: the same as redis.port");
+    }
+}

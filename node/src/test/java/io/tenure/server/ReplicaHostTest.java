@@ -1,0 +1,25 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.storage.wal.JournalFailure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a run tells of its end. */
+final class ReplicaHostTest {
+    /** Damage is repaired, and the next run begins: that must not hide that a force has failed. */
+    @Test
+    void aFailedDiskIsToldEvenAfterAnotherFailure() {
+        List<Throwable> told = new ArrayList<>();
+        ReplicaHost run = new ReplicaHost(null, null, null, null, null, told::add);
+        Throwable first = new IllegalStateException("first");
+        Throwable disk = new JournalFailure("no force", new IOException("today"));
+        run.fail(first);
+        run.fail(new IllegalStateException("second"));
+        run.fail(disk);
+        assertThat(told).containsExactly(first, disk);
+    }
+}

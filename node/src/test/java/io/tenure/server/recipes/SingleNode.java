@@ -1,0 +1,125 @@
+package io.tenure.server.recipes;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.client.recipes.KeepAlive;
+import io.tenure.config.Settings;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The base of the recipe tests: a real one-node cluster. Stopping it is an outage, during which cluster time pauses. */
+@Timeout(120)
+abstract class SingleNode {
+    /** No key with this time to live expires during a test, so a key that is gone was deleted. */
+    static final Duration LONG = Duration.ofHours(1);
+
+    static final KeyRange QUEUES = KeyRange.prefix("__tenure/lock-queue/");
+
+    /** Has a long timeout, and observes what the recipes did. */
+    TenureClient client;
+
+    @TempDir
+    private Path directory;
+
+    private final Deque<Runnable> toClose = new ArrayDeque<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private List<Integer> ports;
+    private TenureNode node;
+
+    @BeforeEach
+    void startNodeAndClient() throws IOException {
+        ports = FreePorts.find(3);
+        startNode();
+        client = connect(options());
+        client.delete("upgrades the format");
+    }
+
+    @AfterEach
+    void closeAll() {
+        Thread.interrupted();
+        threads.shutdownNow();
+        toClose.forEach(Runnable::run);
+        node.close();
+    }
+
+    void startNode() {
+        node = TenureNode.start(
+                Settings.parse("node0.yaml", """
+                nodeId: 0
+                clusterId: recipes
+                dataDir: '%s'
+                http: {port: %d}
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                """.formatted(directory, ports.get(2), ports.get(0), ports.get(1))));
+    }
+
+    void stopNode() {
+        node.close();
+    }
+
+    ClientOptions options() {
+        return ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Duration.ofMinutes(1));
+    }
+
+    TenureClient connect(ClientOptions options) {
+        TenureClient connected = TenureClient.connect(options);
+        toClose.push(connected::close);
+        return connected;
+    }
+
+    KeepAlive keepAlive(TenureClient of, Duration timeToLive) {
+        KeepAlive keepAlive = new KeepAlive(of, timeToLive);
+        toClose.push(keepAlive::close);
+        return keepAlive;
+    }
+
+    <T> Future<T> inThread(Callable<T> task) {
+        return threads.submit(task);
+    }
+
+    List<String> keys(KeyRange range) {
+        return client.scanAll(Scan.of(range)).map(KeyEntry::key).toList();
+    }
+
+    long revision(String key) {
+        return client.getAll(List.of(key)).get(0).revision();
+    }
+
+    void awaitWaiters(int count) throws Exception {
+        ClusterWithPorts.await(count + " queue keys", () -> client.count(QUEUES) == count);
+    }
+
+    /** How many requests the node has served. */
+    long requests() throws IOException {
+        try (InputStream metrics = URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("tenure_requests_total"))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                    .sum();
+        }
+    }
+}

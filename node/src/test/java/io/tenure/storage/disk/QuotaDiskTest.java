@@ -1,0 +1,59 @@
+package io.tenure.storage.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class QuotaDiskTest {
+    @TempDir
+    Path parent;
+
+    private Path folder;
+    private QuotaDisk disk;
+
+    @BeforeEach
+    void makeFolder() throws Exception {
+        folder = Files.createDirectory(parent.resolve("node"));
+        disk = new QuotaDisk(new FileDisk(), folder.toString(), 100);
+    }
+
+    @Test
+    void isFullInTheMidstOfAWriteAndHasRoomAgain() throws Exception {
+        try (DiskFile file = disk.open(folder + "/logs.txt")) {
+            file.write(0, ByteBuffer.allocate(60));
+            assertThat(disk.usableBytes(folder.toString())).isEqualTo(40);
+
+            ByteBuffer tooMuch = ByteBuffer.allocate(50);
+            assertThatThrownBy(() -> file.write(60, tooMuch))
+                    .isInstanceOf(DiskFullException.class)
+                    .hasMessageEndingWith(
+                            "logs.txt: the data directory has reached its quota of 100 bytes (limits.dataBytesMax)");
+            assertThat(file.size()).isEqualTo(100);
+            assertThat(tooMuch.remaining()).isEqualTo(10);
+            assertThat(disk.usableBytes(folder.toString())).isZero();
+
+            file.write(0, ByteBuffer.allocate(100)); // Takes no room.
+            file.truncate(60);
+            file.write(60, ByteBuffer.allocate(40));
+        }
+    }
+
+    @Test
+    void countsWhatOthersPutThereAndNothingElsewhere() throws Exception {
+        Path ballast = Files.write(folder.resolve("ballast"), new byte[200]);
+        try (DiskFile inside = disk.open(folder + "/a");
+                DiskFile outside = disk.open(parent + "/a")) {
+            outside.write(0, ByteBuffer.allocate(200));
+            assertThatThrownBy(() -> inside.write(0, ByteBuffer.allocate(1))).isInstanceOf(DiskFullException.class);
+
+            Files.delete(ballast);
+            inside.write(0, ByteBuffer.allocate(100));
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.tenure.storage.entry;
+
+import io.tenure.raft.Entry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A line of {@code logs.txt}: what parses is formatted again to the same bytes; any two strings make a line that parses. */
+public final class LogLineTarget {
+    private LogLineTarget() {}
+
+    /** Runs it. */
+    public static void run(byte[] input) {
+        parse(input);
+        write(input);
+        writeBytes(input);
+    }
+
+    private static void parse(byte[] input) {
+        // In a larger array, as a reader has it.
+        byte[] around = new byte[input.length + 7];
+        Arrays.fill(around, (byte) '9');
+        System.arraycopy(input, 0, around, 3, input.length);
+        LineParser parser = new LineParser();
+        try {
+            parser.parse(around, 3, input.length);
+        } catch (MalformedLineException e) {
+            require(e.column() >= 1 && e.column() <= input.length + 1, "column " + e.column());
+            return;
+        }
+        Entry entry = parser.entry(5, 6);
+        Entry again = encodeAgain(parser);
+        require(Arrays.equals(input, again.bytes()), "formatted otherwise");
+        require(entry.offset() == 3 && entry.length() == input.length, "not all of the line");
+        require(entry.keyHash() == again.keyHash(), "another hash");
+    }
+
+    private static Entry encodeAgain(LineParser parser) {
+        if (parser.operation() == Operation.FORMAT) {
+            return LineEncoder.formatSwitch(parser.term());
+        }
+        if (parser.format() == Format.FIRST) {
+            return parser.hasChange()
+                    ? LineEncoder.set(parser.key(), parser.value(), 5, 6, parser.term())
+                    : LineEncoder.noOp(parser.term());
+        }
+        List<Change> changes = new ArrayList<>();
+        do {
+            changes.add(new Change(parser.change(), parser.keyValue()));
+        } while (parser.nextChange());
+        return encode(changes, parser.term());
+    }
+
+    private static Entry encode(List<Change> changes, long term) {
+        LineEncoder encoder = new LineEncoder();
+        encoder.append(changes, 5, 6, term);
+        return encoder.finish().get(0);
+    }
+
+    private static void writeBytes(byte[] input) {
+        byte[] keyValue = KeyValue.stamp(
+                KeyValue.copyOf(input, 0, input.length / 2, input.length - input.length / 2), 0, input.length % 3);
+        byte[] line = encode(List.of(new Change(Operation.SET, keyValue)), 7).bytes();
+        LineParser parser = new LineParser();
+        parser.parse(line, 0, line.length);
+        require(Arrays.equals(parser.keyValue(), keyValue), "bytes read otherwise");
+        require(
+                Arrays.equals(new String(line, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), line),
+                "no text");
+        require(
+                input.length == 0
+                        || LineFormat.escapedBytes(input, 0, input.length)
+                                == new LineEncoder().escape(input, 0, input.length).length,
+                "counted otherwise");
+    }
+
+    private static void write(byte[] input) {
+        String text = new String(input, StandardCharsets.UTF_8);
+        String key = text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, text.length()) / 2));
+        String value = text.substring(key.length());
+        byte[] line = LineEncoder.set(key, value, 1, 1, 7).bytes();
+        LineParser parser = new LineParser();
+        parser.parse(line, 0, line.length);
+        require(parser.key().equals(key) && parser.value().equals(value), "read otherwise");
+        require(Arrays.equals(parser.keyValue(), KeyValue.of(key, value)), "copied otherwise");
+        require(LineFormat.unescape(LineFormat.escape(text)).equals(text), "unescaped otherwise");
+        require(
+                new String(line, 0, line.length - 1, StandardCharsets.UTF_8)
+                                .lines()
+                                .count()
+                        == 1,
+                "more than a line");
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new AssertionError(otherwise);
+        }
+    }
+}

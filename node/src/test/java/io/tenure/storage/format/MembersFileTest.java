@@ -1,0 +1,138 @@
+package io.tenure.storage.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.cluster.KnownPeer;
+import io.tenure.raft.HardState;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.FileDisk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A folder belongs to a cluster of certain members, and is not used for another one. */
+final class MembersFileTest {
+    private static final List<Integer> THREE = List.of(0, 1, 2);
+    private static final List<Integer> FIVE = List.of(0, 1, 2, 3, 4);
+
+    private final Disk disk = new FileDisk();
+
+    @TempDir
+    private Path data;
+
+    private String folder;
+    private MembersFile file;
+
+    @BeforeEach
+    void node0() {
+        folder = data + "/logs_node_0";
+        file = new MembersFile(disk, folder, 0);
+    }
+
+    @Test
+    void refusesAnotherListThanItNoted() throws IOException {
+        assertThat(file.hold(THREE, "node0.yaml")).isEmpty();
+        assertThat(path()).content().startsWith("members 0 1 2\n");
+        file.hold(THREE, "node0.yaml");
+        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml"))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("0 1 2 3 4 in node0.yaml")
+                .hasMessageContaining("0 1 2 according to " + folder + "/members.txt")
+                .hasMessageContaining("the old list");
+        assertThatThrownBy(() -> file.check(List.of(0), "node0.yaml")).isInstanceOf(StorageException.class);
+        file.hold(THREE, "node0.yaml");
+    }
+
+    /** A wrong list in the settings of a new node can be corrected. */
+    @Test
+    void takesAnotherListWhileTheNodeHasTakenNoPart() throws IOException {
+        file.hold(List.of(0, 1), "node0.yaml");
+        writeMetadata(metadata().withBoot(0));
+        new LogDirectory(disk, folder).createFiles();
+        file.hold(THREE, "node0.yaml");
+        assertThat(path()).content().startsWith("members 0 1 2\n");
+
+        writeMetadata(metadata().withPeers(List.of(new KnownPeer(1, 7, 1, 1))));
+        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+        writeMetadata(metadata().withHardState(HardState.INITIAL.inTerm(0)));
+        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+        writeMetadata(metadata());
+        Files.writeString(Path.of(folder, "logs.txt"), "NO-OP 0\n");
+        assertThatThrownBy(() -> file.hold(FIVE, "node0.yaml")).isInstanceOf(StorageException.class);
+    }
+
+    /** It goes on with the list that it began with. */
+    @Test
+    void keepsTheListOfAProcessThatUsesTheFolder() throws IOException {
+        file.hold(List.of(0, 1), "node0.yaml");
+        writeMetadata(metadata());
+        try (Closeable running = disk.lock(folder)) {
+            assertThat(running).isNotNull();
+            assertThatThrownBy(() -> file.hold(THREE, "node0.yaml")).isInstanceOf(StorageException.class);
+        }
+        assertThat(path()).content().startsWith("members 0 1\n");
+    }
+
+    /** The others know the list as well; and so do the settings, as a rule. */
+    @Test
+    void isMadeAnewIfItIsDamaged() throws IOException {
+        file.hold(THREE, "node0.yaml");
+        Files.writeString(path(), Files.readString(path()).replace("0 1 2", "0 1 3"));
+        file.hold(THREE, "node0.yaml");
+        assertThat(path()).content().startsWith("members 0 1 2\n");
+    }
+
+    /** Folders of the release before tell whom their nodes have met. */
+    @Test
+    void takesACommitWithoutAnyPeerForThatOfALoneMember() throws IOException {
+        writeMetadata(metadata().withCommitted(1));
+        assertThatThrownBy(() -> file.hold(THREE, "node0.yaml"))
+                .hasMessageContaining(
+                        "0 1 2 in node0.yaml, but 0 (this node has never connected to another member) according to")
+                .hasMessageContaining("metadata.txt");
+        assertThat(path()).doesNotExist();
+        file.hold(List.of(0), "node0.yaml");
+        assertThat(path()).content().startsWith("members 0\n");
+    }
+
+    @Test
+    void refusesAListWithoutAPeerThatItHasMet() throws IOException {
+        writeMetadata(
+                metadata().withCommitted(1).withPeers(List.of(new KnownPeer(1, 7, 1, 1), new KnownPeer(4, 7, 1, 1))));
+        assertThatThrownBy(() -> file.hold(THREE, "node0.yaml")).hasMessageContaining("0 1 4 at least");
+        file.hold(FIVE, "node0.yaml");
+    }
+
+    /** It has had peers, and forgotten them. */
+    @Test
+    void takesAnyListForAFolderThatRejoins() throws IOException {
+        writeMetadata(metadata().withCommitted(1).withHardState(HardState.forgotten(10_000)));
+        file.hold(THREE, "node0.yaml");
+    }
+
+    @Test
+    void remembersWhoNeverHeldAnything() {
+        file.noteEmpty(THREE, "node0.yaml", List.of(2));
+        file.noteEmpty(THREE, "node0.yaml", List.of(1));
+        assertThat(file.hold(THREE, "node0.yaml")).containsExactly(1, 2);
+    }
+
+    private Path path() {
+        return Path.of(folder, "members.txt");
+    }
+
+    private static Metadata metadata() {
+        return Metadata.first(new DirectoryIdentity("test", 0), 5);
+    }
+
+    private void writeMetadata(Metadata metadata) throws IOException {
+        new LogDirectory(disk, folder).create();
+        new MetadataFiles(disk, folder).write(metadata);
+    }
+}

@@ -1,0 +1,292 @@
+package io.tenure.storage.repair;
+
+import static io.tenure.storage.disk.BadBlocksDisk.BLOCK;
+import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static io.tenure.storage.wal.JournalFixture.INDEX;
+import static io.tenure.storage.wal.JournalFixture.TEXT;
+import static io.tenure.storage.wal.JournalFixture.append;
+import static io.tenure.storage.wal.JournalFixture.set;
+import static io.tenure.storage.wal.JournalFixture.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.HardState;
+import io.tenure.storage.disk.BadBlocksDisk;
+import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.disk.CrashDisk.Unforced;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalCheck;
+import io.tenure.storage.wal.JournalFailure;
+import io.tenure.storage.wal.JournalFixture;
+import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.Scrub;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the disk can't read is rot, in every file of a node: found, never cut below the mark, repaired from a peer. */
+final class UnreadableBlocksTest {
+    private static final int LAST = 600;
+    private static final int MARK = 300;
+
+    private final CrashDisk disk = new CrashDisk();
+    private final List<Entry> entries = new ArrayList<>();
+
+    @BeforeEach
+    void fill() {
+        for (int i = 1; i <= LAST; i++) {
+            entries.add(set(i, 0));
+        }
+        Journal journal = JournalFixture.open(disk);
+        write(journal, append(1, 1, entries.subList(0, MARK).toArray(Entry[]::new)));
+        write(journal, append(2, MARK + 1, entries.subList(MARK, LAST).toArray(Entry[]::new)));
+        assertThat(disk.content(TEXT).length).isGreaterThan(3 * BLOCK);
+        journal.forceIndex();
+    }
+
+    /** The folder as it is now, on a disk that loses blocks. */
+    private BadBlocksDisk copy() {
+        return new BadBlocksDisk(disk.afterCrash(Unforced.SURVIVES, new Random(1)));
+    }
+
+    private void noteAll() {
+        disk.afterKill();
+        try (Journal journal = JournalFixture.open(disk)) {
+            journal.noteCommit(LAST);
+        }
+    }
+
+    private void repair(Disk left) {
+        try (Repair repair = RepairFixture.repair(left)) {
+            for (int round = 0; !repair.isDone(); round++) {
+                assertThat(round).as("%s %s", repair.needs(), repair.problems()).isLessThan(10);
+                for (MissingData need : repair.needs()) {
+                    MissingData.Entries range = (MissingData.Entries) need;
+                    int end = (int) Math.min(LAST, range.lastIndex() + 1);
+                    repair.offer(RepairFixture.ofPeer(entries, range.firstIndex(), end), LAST);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aBlockOfTheLogIsDamageAndComesFromAPeer() {
+        noteAll();
+        for (String file : List.of(TEXT, INDEX)) {
+            int blocks = disk.content(file).length / BLOCK + 1;
+            for (int block = 0; block < blocks; block++) {
+                BadBlocksDisk left = copy();
+                left.spoil(file, block);
+                assertThatThrownBy(() -> JournalFixture.open(left))
+                        .as("%s, block %d", file, block)
+                        .isInstanceOf(CorruptionException.class)
+                        .hasMessageStartingWith("Corrupt data: " + TEXT + ", line ");
+                repair(left);
+                try (Journal journal = JournalFixture.open(left)) {
+                    assertThat(JournalFixture.describe(JournalFixture.readAll(journal)))
+                            .as("%s, block %d", file, block)
+                            .isEqualTo(JournalFixture.describe(entries));
+                }
+            }
+        }
+    }
+
+    /** Lines above the mark may have been acknowledged a moment before the crash; how many are gone, nobody knows. */
+    @Test
+    void whoLosesTheEndOfItsLogRejoins() {
+        int blocks = disk.content(TEXT).length / BLOCK + 1;
+        int forgetful = 0;
+        for (int block = 0; block < blocks; block++) {
+            BadBlocksDisk left = copy();
+            left.spoil(TEXT, block);
+            assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
+            repair(left);
+            left.found.clear();
+            try (Journal journal = JournalFixture.open(left)) {
+                assertThat(left.found).as("what was lost is no longer read").isEmpty();
+                boolean isWhole = journal.lastIndex() == LAST;
+                Recovery recovery = journal.recovery();
+                assertThat(recovery.hardState().rejoining())
+                        .as("block %d", block)
+                        .isNotEqualTo(isWhole);
+                assertThat(recovery.bootCount())
+                        .as("it is another folder for its peers")
+                        .isEqualTo(isWhole ? 2 : 1);
+                assertThat(journal.lastIndex())
+                        .as("all before the block")
+                        .isGreaterThanOrEqualTo(Math.min(LAST, linesBefore(block * BLOCK)))
+                        .isGreaterThanOrEqualTo(MARK);
+                forgetful += isWhole ? 0 : 1;
+            }
+        }
+        assertThat(forgetful).isPositive();
+    }
+
+    private long linesBefore(int end) {
+        byte[] text = disk.content(TEXT);
+        return IntStream.range(0, Math.min(end, text.length))
+                .filter(at -> text[at] == '\n')
+                .count();
+    }
+
+    /**
+     * Of the last lines some are proven and some are not, all in one block: the log is cut before it, as a file system can't cut in the
+     * midst of what it can't read, and nobody is asked for entries that maybe were never committed.
+     */
+    @Test
+    void theLostEndIsCutWhereItCanBeRead() {
+        CrashDisk files = new CrashDisk();
+        try (Journal journal = JournalFixture.open(files)) {
+            for (int i = 1; i <= LAST; i++) {
+                write(journal, append(i, i, entries.get(i - 1)));
+            }
+            journal.forceIndex();
+        }
+        BadBlocksDisk left = new BadBlocksDisk(files.afterCrash(Unforced.SURVIVES, new Random(1)));
+        int block = files.content(TEXT).length / BLOCK;
+        left.spoil(TEXT, block);
+        left.spoil(INDEX, (int) linesBefore(block * BLOCK) * IndexRecord.LENGTH / BLOCK);
+        try (Repair repair = RepairFixture.repair(left)) {
+            assertThat(repair.needs()).isEmpty();
+            assertThat(repair.isRejoining()).isTrue();
+        }
+        try (Journal journal = JournalFixture.open(left)) {
+            assertThat(journal.lastIndex()).isEqualTo(linesBefore(block * BLOCK));
+        }
+    }
+
+    /** A disk that was away for a moment takes nothing with it. */
+    @Test
+    void whatCanBeReadAgainIsNotCut() {
+        BadBlocksDisk left = copy();
+        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        left.healOnWrite = true;
+        repair(left);
+        try (Journal journal = JournalFixture.open(left)) {
+            assertThat(journal.lastIndex()).isEqualTo(LAST);
+            assertThat(journal.recovery().hardState().rejoining()).isFalse();
+        }
+    }
+
+    /** What could be read when the repair began, and can't be when it writes the log anew, must not be left out. */
+    @Test
+    void aRepairWritesNoShorterLog() {
+        BadBlocksDisk left = copy();
+        left.spoil(TEXT, 0);
+        try (Repair repair = RepairFixture.repair(left)) {
+            MissingData.Entries range = (MissingData.Entries) repair.needs().get(0);
+            left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+            assertThatThrownBy(() -> repair.offer(
+                            RepairFixture.ofPeer(entries, range.firstIndex(), range.lastIndex() + 1), LAST))
+                    .isInstanceOf(JournalFailure.class)
+                    .hasMessageContaining("ended with entry " + LAST + " before");
+        }
+    }
+
+    /** Where the others can't go on without this node, nobody would have it rejoin: its operator decides. */
+    @Test
+    void withFewerThanThreeMembersNothingIsCut() {
+        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        Map<String, String> before = files.contents();
+        BadBlocksDisk left = new BadBlocksDisk(files);
+        left.spoil(TEXT, disk.content(TEXT).length / BLOCK);
+        LostMetadata alone = new LostMetadata(77, HardState.INITIAL, false, 0);
+        assertThatThrownBy(() -> Repair.open(left, FOLDER, JournalFixture.IDENTITY, alone))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
+                .hasMessageContaining("restore the data directory from a backup");
+        assertThat(files.contents()).isEqualTo(before);
+    }
+
+    /** One of two that forgot its votes would wait for a leader that can't be elected without it. */
+    @Test
+    void withTwoMembersLostMetadataIsNotMadeAnew() {
+        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        files.setContent(FOLDER + '/' + MetadataFiles.NAME, new byte[100]);
+        files.setContent(FOLDER + '/' + MetadataFiles.COPY_NAME, new byte[100]);
+        Map<String, String> before = files.contents();
+        LostMetadata oneOfTwo = new LostMetadata(77, HardState.forgotten(3000), false, 0);
+        assertThatThrownBy(() -> Repair.open(files, FOLDER, JournalFixture.IDENTITY, oneOfTwo))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("both copies of the metadata")
+                .hasMessageContaining("To recover: ");
+        assertThat(files.contents()).isEqualTo(before);
+    }
+
+    /** Lines above the mark whose records can't be read are kept, as those are whose records never reached the disk. */
+    @Test
+    void linesWithoutReadableRecordsAreKept() {
+        int blocks = disk.content(INDEX).length / BLOCK + 1;
+        for (int block = 0; block < blocks; block++) {
+            BadBlocksDisk left = copy();
+            left.spoil(INDEX, block);
+            try (Journal journal = JournalFixture.open(left)) {
+                assertThat(journal.lastIndex()).as("block %d", block).isEqualTo(LAST);
+            } catch (CorruptionException e) {
+                assertThat((long) block * BLOCK / IndexRecord.LENGTH)
+                        .as(e.getMessage())
+                        .isLessThan(MARK);
+            }
+        }
+    }
+
+    @Test
+    void oneCopyOfTheMetadataIsEnough() {
+        noteAll();
+        for (String name : List.of(MetadataFiles.NAME, MetadataFiles.COPY_NAME)) {
+            BadBlocksDisk left = copy();
+            left.spoil(FOLDER + '/' + name, 0);
+            try (Journal journal = JournalFixture.open(left)) {
+                assertThat(journal.recovery().bootCount()).isEqualTo(3);
+            }
+            assertThat(JournalCheck.check(left, FOLDER).problems()).isEmpty();
+        }
+    }
+
+    /** A disk that is away for a moment must not make a node forget its votes, and perhaps all others with it. */
+    @Test
+    void metadataOfWhichNothingCanBeReadIsNotMadeAnew() {
+        CrashDisk files = disk.afterCrash(Unforced.SURVIVES, new Random(1));
+        Map<String, String> before = files.contents();
+        BadBlocksDisk left = new BadBlocksDisk(files);
+        left.spoil(FOLDER + '/' + MetadataFiles.NAME, 0);
+        left.spoil(FOLDER + '/' + MetadataFiles.COPY_NAME, 0);
+        assertThatThrownBy(() -> JournalFixture.open(left)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> repair(left))
+                .isInstanceOf(StorageException.class)
+                .isNotInstanceOf(CorruptionException.class)
+                .hasMessageContaining("neither copy of the metadata is readable")
+                .hasMessageContaining("tenure rejoin");
+        assertThat(files.contents()).isEqualTo(before);
+    }
+
+    /** Under a running node, too. */
+    @Test
+    void theScrubFindsIt() {
+        noteAll();
+        BadBlocksDisk left = copy();
+        left.spoil(TEXT, 1);
+        try (Scrub scrub = new Scrub(left, FOLDER, problem -> {})) {
+            assertThatThrownBy(() -> onePass(scrub))
+                    .isInstanceOf(CorruptionException.class)
+                    .hasMessageContaining(TEXT + ", line ");
+        }
+    }
+
+    private static void onePass(Scrub scrub) {
+        int steps = 0;
+        while (!scrub.step(1000)) {
+            assertThat(++steps).isLessThan(1000);
+        }
+    }
+}

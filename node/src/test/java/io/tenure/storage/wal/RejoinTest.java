@@ -1,0 +1,262 @@
+package io.tenure.storage.wal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.cluster.KnownPeer;
+import io.tenure.raft.HardState;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.StorageException;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A stopped node's folder is replaced by one that knows that it knows nothing. */
+class RejoinTest {
+    private static final DirectoryIdentity IDENTITY = new DirectoryIdentity("tenure", 0);
+    private static final KnownPeer PEER = new KnownPeer(1, 5, 6, 7);
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void theNewFolderIsEmptyAndKnowsWhatItHasForgotten() throws IOException {
+        long incarnation = fill();
+        String old = rejoin(new FileDisk(), 10_000);
+
+        assertThat(old).isEqualTo(folder() + ".old-1");
+        assertThat(Files.readString(Path.of(old, "logs.txt"))).isEqualTo(JournalFixture.line(JournalFixture.set(1, 2)));
+        try (Journal journal = open()) {
+            assertThat(journal.recovery().hardState()).isEqualTo(HardState.forgotten(10_000));
+            assertThat(journal.recovery().incarnation()).isNotEqualTo(incarnation);
+            assertThat(journal.recovery().bootCount()).isEqualTo(1);
+            assertThat(journal.recovery().peers())
+                    .as("what an old copy knows of its peers is old, too")
+                    .isEmpty();
+            assertThat(journal.lastIndex()).isZero();
+        }
+        assertThat(rejoin(new FileDisk(), 10_000))
+                .as("nothing is ever written over")
+                .isEqualTo(folder() + ".old-2");
+        assertThat(Files.exists(Path.of(old, "logs.txt"))).isTrue();
+    }
+
+    @Test
+    void aLongerPromiseThanAnyMemberMayAskForNowIsWaitedForToo() {
+        fill();
+        rejoin(new FileDisk(), 100);
+        try (Journal journal = open()) {
+            assertThat(journal.recovery().hardState().leasePromisedMillisMax()).isEqualTo(2500);
+        }
+    }
+
+    @Test
+    void aFolderThatIsGoneIsMade() {
+        assertThat(rejoin(new FileDisk(), 10_000)).isNull();
+        try (Journal journal = open()) {
+            assertThat(journal.recovery().hardState().rejoining()).isTrue();
+        }
+    }
+
+    @Test
+    void aFolderWithoutMetadataIsReplaced() throws IOException {
+        fill();
+        for (String name : List.of("metadata.txt", "metadata.copy.txt")) {
+            Files.writeString(Path.of(folder(), name), "rotten");
+        }
+        assertThat(rejoin(new FileDisk(), 10_000)).isNotNull();
+        open().close();
+    }
+
+    @Test
+    void aFolderInUseIsNotTouched() throws IOException {
+        try (Journal journal = open()) {
+            assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining(
+                            "is in use by process " + ProcessHandle.current().pid());
+            assertThat(journal.lastIndex()).isZero();
+        }
+        assertThat(names()).containsExactly("logs_node_0");
+    }
+
+    @Test
+    void anotherNodesFolderIsNotTouched() throws IOException {
+        fill();
+        assertThatThrownBy(() -> Rejoin.begin(
+                        new FileDisk(), folder(), new DirectoryIdentity("tenure", 1), 10_000, new Random(1)))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("belongs to");
+        assertThat(names()).containsExactly("logs_node_0");
+    }
+
+    /** However far it got, it is done by doing it again; and no start in between is one with memory lost unawares. */
+    @Test
+    void itMayBreakOffAnywhere() throws IOException {
+        for (int calls = 0; ; calls++) {
+            Path parent = data;
+            data = Files.createDirectory(parent.resolve("run" + calls));
+            fill();
+            boolean done = rejoinUpTo(disk(calls, false));
+            rejoin(new FileDisk(), 10_000);
+            try (Journal journal = open()) {
+                assertThat(journal.recovery().hardState().rejoining())
+                        .as("%d calls", calls)
+                        .isTrue();
+            }
+            assertThat(names())
+                    .as("%d calls", calls)
+                    .contains("logs_node_0.old-1")
+                    .doesNotContain("logs_node_0.new");
+            data = parent;
+            if (done) {
+                assertThat(calls).isGreaterThan(20);
+                return;
+            }
+        }
+    }
+
+    /** A mount point can't be renamed, and a link should not be: the new files must be on the disk where the old ones are. */
+    @Test
+    void aMountPointStaysWhereItIs() throws IOException {
+        long incarnation = fill();
+        String old = rejoin(disk(Integer.MAX_VALUE, true), 10_000);
+        assertThat(old).isEqualTo(folder() + "/old-1");
+        assertThat(names()).as("nothing is left beside it").containsExactly("logs_node_0");
+        checkInside(old, incarnation);
+        assertThat(rejoin(disk(Integer.MAX_VALUE, true), 10_000)).isEqualTo(folder() + "/old-2");
+    }
+
+    @Test
+    void aLinkStaysALink() throws IOException {
+        long incarnation = fill();
+        Path other = Files.createDirectory(data.resolve("other disk")).resolve("node");
+        Files.move(Path.of(folder()), other);
+        Files.createSymbolicLink(Path.of(folder()), other);
+        checkInside(rejoin(new FileDisk(), 10_000), incarnation);
+        assertThat(Path.of(folder())).isSymbolicLink();
+        assertThat(other.resolve("old-1/logs.txt")).isNotEmptyFile();
+        assertThat(names()).containsExactly("logs_node_0", "other disk");
+    }
+
+    /** Perhaps its disk is not mounted yet, with all that the node had on it. */
+    @Test
+    void aLinkToNowhereIsNoMissingFolder() throws IOException {
+        Files.createSymbolicLink(Path.of(folder()), data.resolve("not mounted"));
+        assertThatThrownBy(() -> rejoin(new FileDisk(), 10_000))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("is a symbolic link whose target does not exist");
+        assertThat(names()).containsExactly("logs_node_0");
+    }
+
+    private void checkInside(String old, long incarnation) throws IOException {
+        assertThat(Files.readString(Path.of(old, "logs.txt"))).isEqualTo(JournalFixture.line(JournalFixture.set(1, 2)));
+        assertThat(Path.of(old, "metadata.txt")).content().contains("\nincarnation " + incarnation + "\n");
+        try (Journal journal = open()) {
+            assertThat(journal.recovery().hardState()).isEqualTo(HardState.forgotten(10_000));
+            assertThat(journal.lastIndex()).isZero();
+        }
+    }
+
+    /** Whoever starts the node in between starts the old one, or one that knows that it has forgotten. */
+    @Test
+    void aMountPointMayBreakOffAnywhere() throws IOException {
+        boolean done = false;
+        for (int calls = 0; !done; calls++) {
+            Path parent = data;
+            data = Files.createDirectory(parent.resolve("run" + calls));
+            long incarnation = fill();
+            done = rejoinUpTo(disk(calls, true));
+            try (Journal journal = open()) {
+                assertThat(journal.recovery().hardState().rejoining()
+                                || (journal.recovery().incarnation() == incarnation && journal.lastIndex() == 1))
+                        .as("%d calls", calls)
+                        .isTrue();
+            } catch (CorruptionException e) {
+                assertThat(Path.of(folder(), "metadata.txt")).content().contains("\nrejoining true\n");
+            }
+            rejoin(disk(Integer.MAX_VALUE, true), 10_000);
+            try (Journal journal = open()) {
+                assertThat(journal.recovery().hardState().rejoining()).isTrue();
+                assertThat(journal.lastIndex()).isZero();
+            }
+            assertThat(names()).containsExactly("logs_node_0");
+            data = parent;
+            assertThat(calls).isLessThan(200);
+        }
+    }
+
+    /** A disk that breaks once, after some calls. */
+    private Disk disk(int calls, boolean isMounted) {
+        int[] left = {calls};
+        FileDisk disk = new FileDisk();
+        return (Disk) Proxy.newProxyInstance(
+                RejoinTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
+                    if (left[0]-- == 0) {
+                        throw new IOException("gone");
+                    }
+                    if (isMounted && method.getName().equals("rename") && args[0].equals(folder())) {
+                        throw new FileSystemException(folder(), (String) args[1], "Device or resource busy");
+                    }
+                    try {
+                        return method.invoke(disk, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private boolean rejoinUpTo(Disk breaking) {
+        try {
+            rejoin(breaking, 10_000);
+            return true;
+        } catch (StorageException e) {
+            assertThat(e).hasMessageContaining("gone");
+            return false;
+        }
+    }
+
+    private long fill() {
+        try (Journal journal = open()) {
+            JournalFixture.write(
+                    journal, JournalFixture.state(1, 2, 1), JournalFixture.append(2, 1, JournalFixture.set(1, 2)));
+            journal.notePeers(List.of(PEER));
+            return journal.recovery().incarnation();
+        }
+    }
+
+    private Journal open() {
+        return Journal.open(
+                new FileDisk(),
+                folder(),
+                IDENTITY,
+                JournalLimits.DEFAULT,
+                new Random(9),
+                (index, entry, committed, tagLost) -> {});
+    }
+
+    private String rejoin(Disk disk, long leaseMillisMax) {
+        return Rejoin.begin(disk, folder(), IDENTITY, leaseMillisMax, new Random());
+    }
+
+    private String folder() {
+        return data.resolve("logs_node_0").toString();
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> paths = Files.list(data)) {
+            return paths.map(path -> path.getFileName().toString()).sorted().toList();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.tenure.storage.wal;
+
+import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.model.ReceivedSnapshot;
+import io.tenure.model.SessionRecord;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.Input;
+import io.tenure.raft.SnapshotChunk;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.snapshot.SnapshotFileTest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pieces of a leader's snapshot as they come in. */
+class SnapshotReceiptTest {
+    private static final EntryId LAST = new EntryId(880, 9);
+
+    private final CrashDisk disk = new CrashDisk();
+    private final Journal journal = JournalFixture.open(disk);
+    private final List<ReceivedSnapshot> received = new ArrayList<>();
+    private final List<Input> completions = new ArrayList<>();
+    private final SnapshotWork work =
+            new SnapshotWork(journal, () -> 0, 0, new Inbox<>(4, () -> {}), received::add, completions::add);
+
+    /** Two leaders may have snapshots of the same entry that differ, as sessions are forgotten at other times. */
+    @Test
+    void theSameSnapshotOfAnotherLeaderIsVerifiedToo() throws IOException {
+        byte[] first = snapshot(7);
+        byte[] second = snapshot(1234);
+
+        work.store(new SnapshotChunk(LAST, first.length, 0, first));
+        work.store(new SnapshotChunk(LAST, second.length, 0, second));
+        journal.install(LAST);
+
+        assertThat(completions)
+                .containsExactly(
+                        new Input.ChunkStored(LAST, first.length, true),
+                        new Input.ChunkStored(LAST, second.length, true));
+        assertThat(received).extracting(each -> each.sessions().get(0).id()).containsExactly(7L, 1234L);
+        assertThat(disk.content(FOLDER + "/snapshot.txt")).isEqualTo(second);
+        journal.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4099, 1 << 16, 1 << 18})
+    void littleIsLeftToVerifyAfterTheLastPiece(int pieceBytes) throws IOException {
+        byte[] bytes = snapshot(7, manyValues());
+        int offset = storeAllButLast(bytes, pieceBytes);
+        // What was verified is not read again: else this would be seen.
+        byte[] stored = disk.content(FOLDER + "/snapshot.in");
+        Arrays.fill(stored, 0, offset - (1 << 17), (byte) 0);
+        disk.setContent(FOLDER + "/snapshot.in", stored);
+        store(bytes, offset, bytes.length);
+        assertThat(completions).endsWith(new Input.ChunkStored(LAST, bytes.length, true));
+        assertThat(received)
+                .singleElement()
+                .satisfies(each -> assertThat(each.sessions()).hasSize(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.2, 0.7, 0.99, 1})
+    void damageInAnyPieceHasAllSentAgain(double where) throws IOException {
+        byte[] bytes = snapshot(7, manyValues());
+        byte[] damaged = bytes.clone();
+        damaged[(int) (where * (bytes.length - 1))] ^= 1;
+        store(damaged, storeAllButLast(damaged, 50_000), bytes.length);
+        assertThat(completions).endsWith(new Input.ChunkStored(LAST, 0, false));
+        assertThat(received).isEmpty();
+        store(bytes, storeAllButLast(bytes, 50_000), bytes.length);
+        assertThat(received).hasSize(1);
+    }
+
+    private int storeAllButLast(byte[] bytes, int pieceBytes) {
+        int offset = 0;
+        for (; offset + pieceBytes < bytes.length; offset += pieceBytes) {
+            store(bytes, offset, offset + pieceBytes);
+        }
+        return offset;
+    }
+
+    private void store(byte[] bytes, int from, int to) {
+        work.store(new SnapshotChunk(LAST, bytes.length, from, Arrays.copyOfRange(bytes, from, to)));
+    }
+
+    /** One of them is longer than any piece. */
+    private static SortedMap<String, String> manyValues() {
+        SortedMap<String, String> values = new TreeMap<>();
+        for (int key = 0; key < 8000; key++) {
+            values.put("k" + key, "v".repeat(key == 2 ? 600_000 : 100));
+        }
+        return values;
+    }
+
+    private static byte[] snapshot(long session) throws IOException {
+        return snapshot(session, new TreeMap<>());
+    }
+
+    private static byte[] snapshot(long session, SortedMap<String, String> values) throws IOException {
+        CrashDisk other = new CrashDisk();
+        JournalFixture.open(other).close();
+        SnapshotFileTest.write(
+                other,
+                new SnapshotHeader(LAST, 2500, 0, 0),
+                List.of(new SessionRecord(session, 0, 1, 1, List.of(1L))),
+                values);
+        return other.content(FOLDER + "/snapshot.tmp");
+    }
+}

@@ -1,0 +1,47 @@
+package io.tenure.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class ClientTurnsTest {
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final List<String> done = new ArrayList<>();
+    private long nowNanos;
+    private final ClientTurns turns = new ClientTurns(loop.eventLoop(), () -> nowNanos);
+
+    private Runnable halfSlice(String name) {
+        return () -> {
+            nowNanos += ClientTurns.SLICE_NANOS / 2;
+            done.add(name);
+        };
+    }
+
+    @Test
+    void clientsShareOneSliceAndThenWaitInOrderBehindTimers() {
+        loop.freezeTime();
+        for (String client : List.of("a", "b", "c", "d", "e")) {
+            turns.run(halfSlice(client));
+        }
+        assertThat(done).containsExactly("a", "b");
+        var unused = loop.eventLoop().schedule(() -> done.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+        loop.runScheduledPendingTasks();
+        assertThat(done).containsExactly("a", "b", "c", "d", "heartbeat", "e");
+    }
+
+    @Test
+    void longWorkLearnsThatTheSliceIsOver() {
+        List<Boolean> isOver = new ArrayList<>();
+        turns.run(() -> {
+            for (int step = 0; step < 2; step++) {
+                halfSlice("step").run();
+                isOver.add(turns.isSliceOver());
+            }
+        });
+        assertThat(isOver).containsExactly(false, true);
+    }
+}

@@ -1,0 +1,117 @@
+package io.tenure.transport.peer;
+
+import io.tenure.cluster.RepairMessage;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.Message;
+import io.tenure.raft.PeerMessage;
+import io.tenure.raft.SnapshotChunk;
+import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.SessionTag;
+import io.tenure.transport.Await;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A peer whose handshake is that of the first release, on a real socket: it is sent all of the first format, and nothing of the second. */
+public final class OldPeer {
+    private static final int PATIENCE_MILLIS = 20_000;
+    private static final EntryId LAST = new EntryId(9, 3);
+
+    private OldPeer() {}
+
+    /** For planted bugs. */
+    public static void main(String[] args) throws IOException {
+        String wrong = run();
+        if (wrong != null) {
+            System.out.println("socket peer: VIOLATED OldPeersGetOldLines: " + wrong);
+            System.exit(1);
+        }
+    }
+
+    /** Returns what was wrong, or null. */
+    static String run() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PeerNode one = new PeerNode(
+                        PeerNode.identity(1),
+                        new TreeMap<>(Map.of(2, new HostPort("127.0.0.1", server.getLocalPort()))),
+                        PeerNode.ANY_PORT,
+                        PeerLinkLimits.defaults())) {
+            server.setSoTimeout(PATIENCE_MILLIS);
+            one.links.open();
+            try (Socket socket = server.accept()) {
+                socket.setSoTimeout(PATIENCE_MILLIS);
+                return listen(
+                        one,
+                        new DataInputStream(socket.getInputStream()),
+                        new DataOutputStream(socket.getOutputStream()));
+            }
+        }
+    }
+
+    private static String listen(PeerNode one, DataInputStream in, DataOutputStream out) throws IOException {
+        in.skipNBytes(in.readInt());
+        HelloReply hello = HelloReply.newBuilder()
+                .setAccepted(true)
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setClusterId("test")
+                .setNodeId(2)
+                .build();
+        out.writeInt(hello.getSerializedSize());
+        hello.writeTo(out);
+        Await.until("the link", () -> one.links.isUp(2));
+        List<PeerMessage> old =
+                carrying(1, line("SET a 1 3", 7), line("SET a 1 3", Entry.NO_SESSION), LineEncoder.noOp(3));
+        carrying(
+                        2,
+                        LineEncoder.formatSwitch(3),
+                        line("NO-OP 3", SessionTag.judged(7, false)),
+                        line("DEL a 3", Entry.NO_SESSION),
+                        line("SET a \\xff 3", Entry.NO_SESSION))
+                .forEach(message -> one.links.send(2, message));
+        old.forEach(message -> one.links.send(2, message));
+        one.links.flush();
+        for (PeerMessage expected : old) {
+            PeerFrame frame = PeerFrame.parseFrom(in.readNBytes(in.readInt()));
+            if (!frame.equals(new PeerCodec(1).encode(expected))) {
+                return "it got another " + frame.getMessageCase();
+            }
+        }
+        return one.links.refusal().contains("node 2 runs a version") ? null : "nobody is told";
+    }
+
+    /** Each of these entries, and a snapshot of that format, in every message that can carry them. */
+    private static List<PeerMessage> carrying(int format, Entry... entries) {
+        SnapshotChunk chunk = new SnapshotChunk(
+                LAST, 100, 0, ("tenure-snapshot " + format + "\nlast").getBytes(StandardCharsets.US_ASCII));
+        RepairMessage.Copy copy = new RepairMessage.Copy(false, false, 0);
+        List<PeerMessage> messages = new ArrayList<>();
+        messages.add(new Message.InstallSnapshot(3, chunk, 0, 0, 1));
+        messages.add(new RepairMessage.Reply(3, 9, RepairMessage.Entries.NONE, chunk, copy));
+        for (Entry entry : entries) {
+            messages.add(new Message.AppendEntry(3, LAST, List.of(entry), 0, 0, 0, 1));
+            messages.add(new RepairMessage.Reply(3, 9, new RepairMessage.Entries(9, 3, List.of(entry)), null, copy));
+        }
+        return messages;
+    }
+
+    private static Entry line(String text, long session) {
+        byte[] bytes = (text + "\n").getBytes(StandardCharsets.US_ASCII);
+        LineParser parser = new LineParser();
+        parser.parse(bytes, 0, bytes.length);
+        return parser.entry(session, session == Entry.NO_SESSION ? 0 : 1);
+    }
+}

@@ -1,0 +1,63 @@
+package io.tenure.transport.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.protocol.HostPort;
+import io.tenure.transport.Await;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Who reads the log for errors is not called for what passes by itself. */
+class PeerLinkLogTest {
+    private static final PeerLinkLimits LIMITS = new PeerLinkLimits(1 << 20, 1, 2, 2_000);
+
+    private static final class Levels extends AppenderBase<ILoggingEvent> {
+        final List<Level> seen = new CopyOnWriteArrayList<>();
+        private final String of;
+
+        Levels(String of) {
+            this.of = of;
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().contains(of)) {
+                seen.add(event.getLevel());
+            }
+        }
+    }
+
+    /** A node that rejoins is refused until its new folder has been noted, which takes a moment. */
+    @Test
+    void aRefusalIsAnErrorOnlyIfItLasts() throws Exception {
+        Levels levels = new Levels("can't connect to node 8842");
+        Logger logger = (Logger) LoggerFactory.getLogger(PeerLink.class);
+        levels.start();
+        logger.addAppender(levels);
+        TreeMap<Integer, HostPort> peers = new TreeMap<>();
+        NodeIdentity stranger = new NodeIdentity("other", 1, 101, 5, 9, false);
+        try (PeerNode other = new PeerNode(PeerNode.identity(8842), peers, PeerNode.ANY_PORT, LIMITS)) {
+            peers.put(8842, PeerNode.hostPort(other.server.address()));
+            try (PeerNode one = new PeerNode(stranger, peers, PeerNode.ANY_PORT, LIMITS)) {
+                one.links.open();
+                Await.until("an error", () -> levels.seen.contains(Level.ERROR));
+                assertThat(one.links.refusal())
+                        .as("what status tells")
+                        .startsWith("can't connect to node 8842 at ")
+                        .contains("this node belongs to cluster \"test\", not to \"other\"");
+            }
+            assertThat(levels.seen).containsExactly(Level.WARN, Level.ERROR);
+        } finally {
+            logger.detachAppender(levels);
+            levels.stop();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.tenure.transport.peer;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
+import io.tenure.cluster.Membership;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import io.tenure.storage.entry.Format;
+import io.tenure.transport.Network;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Server and links of one node, whose core is a list. */
+public final class PeerNode implements LinkListener, AutoCloseable {
+    public static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
+
+    final EventLoopGroup group;
+    final EventLoop loop;
+    final Network network;
+    final PeerServer server;
+    final PeerLinks links;
+    final PeerInbox inbox;
+    final BlockingQueue<Input.Receive> received = new LinkedBlockingQueue<>();
+    final List<Integer> up = new CopyOnWriteArrayList<>();
+    final List<Integer> gone = new CopyOnWriteArrayList<>();
+    final List<Integer> lost = new CopyOnWriteArrayList<>();
+    private volatile boolean busy;
+
+    /** A node of cluster "test" with these peers, listening at {@code bind}. */
+    PeerNode(NodeIdentity self, SortedMap<Integer, HostPort> peers, HostPort bind, PeerLinkLimits limits)
+            throws BindException {
+        this(self, peers, bind, limits, Transport.best());
+    }
+
+    PeerNode(
+            NodeIdentity self,
+            SortedMap<Integer, HostPort> peers,
+            HostPort bind,
+            PeerLinkLimits limits,
+            Transport transport)
+            throws BindException {
+        group = transport.newGroup(1, new DefaultThreadFactory("node" + self.nodeId(), true));
+        loop = group.next();
+        network = new Network(loop, transport, System::nanoTime, Runnable::run);
+        Membership membership = new Membership(
+                self, peers, new KnownPeers(List.of(), changed -> {}, Format.LATEST), List.of(0, 1, 2), "a test");
+        links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this);
+        inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
+        server = new PeerServer(network, membership, inbox, links::reconnectNow);
+        server.open(bind);
+    }
+
+    @Override
+    public void up(int peer) {
+        up.add(peer);
+    }
+
+    @Override
+    public void gone(int peer) {
+        gone.add(peer);
+    }
+
+    @Override
+    public void lost(int peer) {
+        lost.add(peer);
+    }
+
+    static NodeIdentity identity(int nodeId) {
+        return new NodeIdentity("test", nodeId, 100 + nodeId, 5, 9, false);
+    }
+
+    public static HostPort hostPort(InetSocketAddress address) {
+        return new HostPort("127.0.0.1", address.getPort());
+    }
+
+    /** Runs that while nobody takes what arrives. */
+    void whileBusy(Callable<?> work) throws Exception {
+        busy = true;
+        work.call();
+        busy = false;
+        loop.submit(this::takeAll).sync();
+    }
+
+    private void takeAll() {
+        if (busy) {
+            return;
+        }
+        inbox.drain((from, message) -> received.add(new Input.Receive(from, (Message) message)), Integer.MAX_VALUE);
+    }
+
+    Input.Receive next() throws InterruptedException {
+        Input.Receive next = received.poll(20, TimeUnit.SECONDS);
+        if (next == null) {
+            throw new AssertionError("no message in time");
+        }
+        return next;
+    }
+
+    @Override
+    public void close() {
+        if (loop.isShuttingDown()) {
+            return;
+        }
+        server.close();
+        links.close().join();
+        group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}
