@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@code /livez}, {@code /readyz} and {@code /leader}. To be alive takes no majority, no finished start and no whole files: a restart
- * would mend none of these, and an orchestrator would restart the survivors.
+ * Serves {@code /livez}, {@code /readyz} and {@code /leader}. Liveness needs no majority, finished startup or intact
+ * files: a restart would fix none of these, and an orchestrator would restart the surviving nodes.
  */
 final class Health {
     /** Within the second that probes wait by default; a loaded node answers in milliseconds. */

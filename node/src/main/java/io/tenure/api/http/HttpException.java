@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request is answered with an error. */
+/** Ends a request with an HTTP error response. */
 final class HttpException extends RuntimeException {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpException.class);
     private static final long serialVersionUID = 1;

@@ -22,7 +22,7 @@ import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener for HTTP. Opened and closed by one thread, not that of its event loop. */
+/** The HTTP listener. A single thread opens and closes it, and that must not be its event loop's thread. */
 public final class HttpPort {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
 

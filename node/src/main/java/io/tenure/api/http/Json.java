@@ -7,11 +7,10 @@ import io.tenure.protocol.proto.KeyVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Writes JSON. What users have stored is a string in it, or Base64 under another name if it is no UTF-8. */
+/** Writes JSON. User data becomes a string, or Base64 under another field name if it is not valid UTF-8. */
 final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** The fields of an object. */
     @FunctionalInterface
     interface Fields {
         void write(JsonGenerator json) throws IOException;

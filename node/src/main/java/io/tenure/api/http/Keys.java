@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** {@code /keys}: one key read, written or deleted, or a page of many. All is linearizable, on any node. */
+/** Serves {@code /keys}: reads, writes, deletes and scans. All are linearizable, on any node. */
 final class Keys {
     /** Long enough for a change of leader between regions. */
     static final int TIMEOUT_MILLIS = 5_000;

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the bytes that are in one step of their way through the HTTP port. Work that does not fit waits, in order of arrival. One
- * reservation always fits, however large it is.
+ * Limits the bytes that are in one step of their path through the HTTP port. Work that does not fit waits, in order of
+ * arrival. One reservation always fits, however large it is.
  */
 final class Quota {
     private static final int WAIT_SECONDS_MAX = 30;

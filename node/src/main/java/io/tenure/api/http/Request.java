@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A request. Path and parameters are bytes, one character for each, because keys need not be text.
+ * An HTTP request. Path and parameters hold one byte per character, because keys need not be text.
  *
  * @param host the host that the client addressed, without a port; "localhost" if it named none
- * @param headers those that the routes use, with repeated lines joined by commas
+ * @param headers the headers that the routes use, with repeated lines joined by commas
  */
 record Request(
         HttpMethod method,
@@ -155,7 +155,7 @@ record Request(
         });
     }
 
-    /** The keys that {@code key}, {@code prefix}, {@code start} and {@code end} all allow. */
+    /** The key range that {@code key}, {@code prefix}, {@code start} and {@code end} all allow. */
     KeySpan span() {
         Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
         KeySpan.Builder span = Spans.ofPrefix(parameter("prefix").orElse(ByteString.EMPTY)).toBuilder();

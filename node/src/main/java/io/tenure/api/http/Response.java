@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** An answer that is whole. No header holds anything that a user has stored or sent. */
+/** A complete HTTP response. No header contains anything that a user has stored or sent. */
 record Response(HttpResponseStatus status, String contentType, ByteString body, Map<String, String> headers) {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)

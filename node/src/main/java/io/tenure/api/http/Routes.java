@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Which path is answered by what. */
+/** Maps each request path to its handler. */
 final class Routes {
     private static final String KEY = "/keys/";
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";

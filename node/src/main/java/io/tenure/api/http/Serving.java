@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The way from the HTTP port's thread into a node that serves. Futures complete on the network thread, if that runs. */
+/** Lets the HTTP thread call into a running node. Futures complete on the network thread, unless it hangs. */
 public final class Serving {
     private final Network network;
     private final ClientGateway gateway;
@@ -30,7 +30,7 @@ public final class Serving {
     private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
             .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true))));
 
-    /** Makes it; {@code isRejoining} and the index of the switch of formats are asked on any thread. */
+    /** {@code isRejoining} and {@code switchIndex}, the format upgrade's index, may be called on any thread. */
     public Serving(
             Network network,
             ClientGateway gateway,

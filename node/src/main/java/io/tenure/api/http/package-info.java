@@ -1,6 +1,6 @@
 /**
- * The HTTP port (docs/http.md): metrics, health, and keys as JSON. Has an event loop of its own, so that a scrape, a page of JSON or
- * the loading of these classes takes no time from heartbeats, and so that it can tell when the network thread hangs. It outlives the
- * runs of a node: a start and a repair are told, not taken for death.
+ * The HTTP port (docs/http.md): metrics, health checks, and keys as JSON. It has its own event loop, so that scrapes,
+ * JSON encoding and class loading do not delay heartbeats, and so that it can report a hung network thread. It stays
+ * open while the node starts or repairs its files, so that neither looks like a crash.
  */
 package io.tenure.api.http;

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Commands of one connection that came together, as one request: so they take effect in their order, and once. Reads alone are
- * answered where they are; a lone SET of text stays the plain line that it is in every release; all else is one transaction.
+ * Pipelined commands of one connection, sent as one request so that they take effect in order and only once. A batch of
+ * reads is a plain read, and a single SET of text is a plain SET in every version. All else is one transaction.
  */
 final class Batch {
     /** Commands without steps count, too. */
@@ -187,7 +187,7 @@ final class Batch {
 
     private static StepReply asStep(KeyVersion version) {
         return StepReply.newBuilder()
-                // Before the switch of formats keys have no revisions.
+                // Before the format upgrade, keys have no revisions.
                 .setRevision(version.hasValue() ? Math.max(1, version.getRevision()) : 0)
                 .setDeadlineMillis(version.getDeadlineMillis())
                 .setNumber(version.getValue().size())

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The subcommands of CLIENT. */
+/** Implements the subcommands of CLIENT. */
 final class ClientCommand {
     private static final int NAME_BYTES_MAX = 1000;
     private static final Pattern NAME = Pattern.compile("[!-~]*");

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What cluster clients ask to find the leader. */
+/** Implements the commands with which Redis Cluster clients find the leader. */
 final class ClusterCommands {
     private static final Set<String> WITHOUT_ARGUMENTS = Set.of("slots", "shards", "nodes", "info", "myid");
 

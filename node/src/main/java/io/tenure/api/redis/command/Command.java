@@ -8,14 +8,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * One command, with what {@code COMMAND} tells clients of it.
+ * A Redis command, with the metadata that {@code COMMAND} reports.
  *
- * @param arity words with the name; if negative, at least so many
+ * @param arity the number of words, including the name; if negative, the minimum number
  */
 record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
     private static final Set<String> ON_ALL_KEYS = Set.of("scan", "keys", "dbsize", "flushdb", "flushall");
 
-    /** What it does to data, and what becomes of it between MULTI and EXEC. */
+    /** How a command accesses data, and how it is handled between MULTI and EXEC. */
     enum Kind {
         READ,
         WRITE,
@@ -27,7 +27,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         CONTROL
     }
 
-    /** Places of its keys, by which cluster clients route it; the last counts from the end if it is negative. */
+    /** The key positions, which cluster clients route by. A negative {@code last} counts from the end. */
     record Keys(int first, int last, int step) {
         static final Keys NONE = new Keys(0, 0, 0);
         static final Keys FIRST = new Keys(1, 1, 1);
@@ -38,7 +38,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         static final Keys OF_SCRIPT = new Keys(3, 3, 1);
     }
 
-    /** Turns a request of the right length into what is to be done, or throws a {@link CommandException}. */
+    /** Turns a request of valid arity into a task, or throws a {@link CommandException}. */
     @FunctionalInterface
     interface Handler {
         Task plan(Session session, Request request);

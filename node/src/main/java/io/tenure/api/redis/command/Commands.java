@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** All commands by name, and what every request goes through before its own handler. */
+/** The command table, and the checks that every request passes before its handler runs. */
 public final class Commands {
     private static final Set<String> WHILE_SUBSCRIBED =
             Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");

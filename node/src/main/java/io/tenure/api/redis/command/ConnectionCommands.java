@@ -7,7 +7,7 @@ import io.tenure.api.redis.resp.Request;
 import java.util.List;
 import java.util.function.Function;
 
-/** What clients send when they connect, and what else concerns their connection alone. */
+/** Implements the commands that concern only the connection, such as those that clients send on connect. */
 final class ConnectionCommands {
     private static final Reply PONG = new Reply.Status("PONG");
 

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Where scans go on. Clients take a cursor for a number, and ours is a key; so the node remembers the latest ones. Those that were used
- * are kept apart, for who asks again: a long scan does not push out the cursor of a slow one.
+ * Maps SCAN cursors, which clients expect to be numbers, to the keys at which scans resume. Only recent cursors are
+ * kept. Used ones are kept separately for retries, so a long scan does not evict the cursor of a slow one.
  */
 final class Cursors {
     private static final int OPEN_BYTES_MAX = 4 << 20;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Deletes more keys than a transaction holds, in one after the other. Once one is done, no failure says "not done" any more. */
+/** Deletes many keys in several transactions. Once a key is deleted, a failure is reported as UNKNOWN. */
 final class Deletion {
     private final Session session;
     private final Function<ByteString, KeyStep> step;

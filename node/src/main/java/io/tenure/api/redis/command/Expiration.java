@@ -3,7 +3,7 @@ package io.tenure.api.redis.command;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Request;
 
-/** The four ways in which Redis tells when a key is to go. Dates are turned into "from now" by this machine's wall clock. */
+/** The four ways to give an expiry time. This node's wall clock converts absolute times to TTLs. */
 enum Expiration {
     EX(1000, false),
     PX(1, false),

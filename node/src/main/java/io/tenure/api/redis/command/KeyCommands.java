@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Commands that ask whether keys are there, delete them, or have them expire. */
+/** Implements the commands that test for keys, delete them or manage their expiry. */
 final class KeyCommands {
     private static final Set<String> EXPIRE_OPTIONS = Set.of("nx", "xx", "gt", "lt");
 

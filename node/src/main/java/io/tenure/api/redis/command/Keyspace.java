@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Commands about all keys, which go through them in order, page by page. What a pattern begins with narrows the search. */
+/** Implements the commands that scan all keys, page by page. A pattern's literal prefix narrows the scan. */
 final class Keyspace {
     private static final int COUNT_DEFAULT = 10;
     private static final int KEYS_MAX = 100_000;
@@ -37,11 +37,7 @@ final class Keyspace {
                 Command.alone("flushall", -1, Keyspace::flush));
     }
 
-    /**
-     * Keys of one state.
-     *
-     * @param rest of the span; null if there is none
-     */
+    /** One consistent page of keys. {@code rest} is the key range that remains, or null. */
     private record Page(List<ByteString> keys, long count, KeySpan rest) {
         long heldBytes() {
             return keys.stream()
@@ -134,7 +130,7 @@ final class Keyspace {
         };
     }
 
-    /** What the cursor leaves of the span; null if nothing. The pattern may be another than before. */
+    /** The part of the key range after the cursor, or null. The pattern may have changed since the last call. */
     private KeySpan from(Request request, KeySpan span) {
         long cursor =
                 Request.parseInteger(request.bytes(1)).orElseThrow(() -> new CommandException("ERR invalid cursor"));

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A connection's transaction: the keys that it watches, and the commands between MULTI and EXEC. */
+/** A connection's open transaction: its watched keys, and the commands queued between MULTI and EXEC. */
 public final class Multi {
     private static final Reply QUEUED = new Reply.Status("QUEUED");
     private static final int COMMANDS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;

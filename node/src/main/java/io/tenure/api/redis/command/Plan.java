@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A command as steps of a transaction, which it may share with its neighbours.
+ * A command translated into transaction steps. Adjacent commands may share one transaction.
  *
- * @param conditions of the whole transaction, which is then its own; if one does not hold, the answer is a null array
- * @param needsTime whether the answer tells what is left of a deadline, which only the leader knows
- * @param wording makes the answer; may throw a {@link CommandException}
+ * @param conditions apply to the whole transaction, which is then not shared; if one fails, the reply is a null array
+ * @param needsTime whether the reply contains a remaining TTL, which only the leader knows
+ * @param wording builds the reply; may throw a {@link CommandException}
  * @param endsBatch whether later commands can be planned only after this one has its reply
  */
 public record Plan(

@@ -3,10 +3,10 @@ package io.tenure.api.redis.command;
 import io.tenure.transport.client.ClientServerLimits;
 
 /**
- * Bounds of one listener for Redis clients.
+ * The limits of one Redis listener.
  *
- * @param clients the same as for the node's own protocol
- * @param timeoutMillis after which a request is given up
- * @param readOnlyStalenessMillis how old the data of a GET after READONLY may be; with 0 it is linearizable
+ * @param clients the same limits as for the native protocol
+ * @param timeoutMillis the time after which a request is abandoned
+ * @param readOnlyStalenessMillis how stale a GET after READONLY may be; 0 makes it linearizable
  */
 public record RedisLimits(ClientServerLimits clients, int timeoutMillis, int readOnlyStalenessMillis) {}

@@ -11,11 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What a listener for Redis clients needs of its node. All is used on the network thread.
+ * The parts of a node that a Redis listener needs. All are used on the network thread.
  *
- * @param status as last published
- * @param peers where another member takes Redis clients
- * @param keys how many this node holds
+ * @param peers returns the Redis addresses of another member
+ * @param keys returns the number of keys on this node
  */
 public record RedisNode(
         Network network,

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * WAIT: how many members beside the leader hold what the connection has written. A majority has it on disk before any write is
- * answered, so only who wants more has to wait; then the members are asked.
+ * Implements WAIT, which counts the followers that have the connection's writes. A majority has synced every
+ * acknowledged write, so the members are polled only if the client asks for more than a majority.
  */
 final class ReplicaWait {
     private static final int PAUSE_MILLIS_MAX = 250;

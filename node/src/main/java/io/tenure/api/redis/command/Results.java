@@ -8,12 +8,12 @@ import io.tenure.protocol.proto.StepReply;
 import java.util.List;
 
 /**
- * What the steps of one {@link Plan} came to. If the first answer was lost and the transaction sent again, only this is known: that it
- * is done, and whether it has changed anything. Whatever else is asked for then throws, so that no answer is made up.
+ * The results of the steps of one {@link Plan}. If the response was lost and the transaction retried, it is only known
+ * that it was applied and whether it changed anything. Asking for more then throws, so no reply is invented.
  *
- * @param steps null if they are lost
+ * @param steps null if the results were lost
  * @param changedAny whether the plan changed a key; null if other plans may have
- * @param timeMillis cluster time
+ * @param timeMillis the cluster time
  */
 public record Results(List<StepReply> steps, Boolean changedAny, long timeMillis) {
     /** Of a plan without steps. */

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * No Lua is run. The scripts that locks are released and renewed with are known by the digest of their text, without regard to
- * spaces, capitals, semicolons and the kind of quotes; each is one step with a condition.
+ * Emulates the well-known scripts that release and renew locks; no Lua is run. A script is recognized by the digest of
+ * its text, ignoring spaces, case, semicolons and the kind of quotes. Each becomes one conditional step.
  */
 final class Scripts {
     /** The prefix of a refused script. phpredis turns ERR into a result of false, which callers mistake for the script's result. */
@@ -29,7 +29,7 @@ final class Scripts {
     private static final String UNKNOWN = REFUSED
             + "Tenure runs no Lua: it knows only the usual scripts that release or extend a lock. Use SET IFEQ, DELEX IFEQ, or WATCH and MULTI";
 
-    /** What is done if the one key has the value of the first argument. */
+    /** What a script does if its key has the value of the first argument. */
     enum Script {
         DELETE(1),
         EXPIRE_IN_SECONDS(2),

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What clients and tools ask about the server. */
+/** Implements the commands that report on the server. */
 final class ServerCommands {
     /** Clients choose by it which commands they use. */
     static final String REDIS_VERSION = "7.2.0";

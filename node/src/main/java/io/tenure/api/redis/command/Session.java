@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** What a connection has said of itself, and what its commands leave behind for later ones. */
+/** The state of one Redis connection: the client's settings, and what earlier commands left for later ones. */
 public final class Session {
     /** The memory account of the connection, in bytes. */
     public interface Memory {

@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** What Redis names scripts and nodes by. */
+/** Computes SHA-1 digests, which Redis uses as IDs of scripts and nodes. */
 public final class Sha1 {
     private Sha1() {}
 

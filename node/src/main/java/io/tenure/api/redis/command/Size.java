@@ -4,11 +4,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 
-/**
- * How much of a transaction some plans take.
- *
- * @param bytes on the wire
- */
+/** How much of a transaction's limits some plans use. {@code bytes} is their size on the wire. */
 public record Size(int steps, int conditions, long bytes) {
     public static final Size NONE = new Size(0, 0, 0);
 

@@ -1,6 +1,6 @@
 package io.tenure.api.redis.command;
 
-/** The slot of a key in Redis Cluster. All slots are the leader's, but clients check the one that MOVED names. */
+/** Computes a key's Redis Cluster hash slot. The leader owns all slots, but clients check the one in MOVED. */
 final class Slots {
     static final int LAST = 16_383;
 

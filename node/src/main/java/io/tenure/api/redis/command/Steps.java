@@ -6,7 +6,7 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import java.util.List;
 
-/** Short ways to write steps and conditions. */
+/** Factory methods for transaction steps and conditions. */
 final class Steps {
     private Steps() {}
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Commands that read and write values. */
+/** Implements the commands that read and write string values. */
 final class StringCommands {
     private static final String NO_FLOAT = "ERR value is not a valid float";
     private static final Pattern INFINITE = Pattern.compile("[+-]?inf(inity)?");
@@ -23,7 +23,10 @@ final class StringCommands {
     /** Longer than any number that {@link Decimals} accepts. */
     private static final int DECIMAL_BYTES_MAX = 1024;
 
-    /** Nobody's key. Set and deleted within one transaction, so it is in no log; it carries a verdict from one step to the next. */
+    /**
+     * A key that no client uses. One transaction sets and deletes it to pass a result between steps; it is never
+     * logged.
+     */
     private static final ByteString FLAG = ByteString.copyFromUtf8(Long.toHexString(new SecureRandom().nextLong()));
 
     private StringCommands() {}

@@ -4,20 +4,20 @@ import io.tenure.api.redis.resp.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What a command comes to. */
+/** The work that a command requires: a {@link Plan}, a job, or more planning. */
 public sealed interface Task permits Plan, Task.Job, Task.Unfinished {
     /** The memory that it uses in addition to its request. */
     default long heldBytes() {
         return 0;
     }
 
-    /** Takes too long to plan in one step. */
+    /** A task that takes too long to plan in one step. */
     non-sealed interface Unfinished extends Task {
         /** Does a short step, and returns itself or the finished task. */
         Task planMore();
     }
 
-    /** Runs alone, once all before it on its connection is answered. Ends with a {@code CommandException} if it fails. */
+    /** Runs alone, after all earlier commands have their replies. It fails with a {@code CommandException}. */
     @FunctionalInterface
     non-sealed interface Job extends Task {
         CompletableFuture<Reply> run();

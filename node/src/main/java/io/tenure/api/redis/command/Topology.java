@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The cluster as Redis clients of one listener are told of it: one master with all slots, and its replicas. The master is the leader, if
- * this node can tell where to find that; else this node itself, which forwards. So nobody is sent to a member that is gone.
+ * The cluster as one listener presents it to Redis clients: one master with all slots, and its replicas. The master is
+ * the leader if this node is connected to it and knows its Redis address. Otherwise it is this node, which forwards, so
+ * no client is redirected to a member that is down.
  */
 public final class Topology {
-    /** A member that can be reached, with the name that Redis Cluster gives nodes. */
+    /** A reachable member. {@code name} is its Redis Cluster node ID. */
     record Member(String name, HostPort address, boolean isMaster, boolean isSelf) {}
 
     private final RedisNode node;

@@ -3,7 +3,7 @@ package io.tenure.api.redis.resp;
 import io.tenure.api.redis.command.Session;
 import io.tenure.client.logic.Result;
 
-/** A command is answered with an error, in Redis' words where it has some; the connection goes on. */
+/** Ends a command with an error reply, worded as in Redis where possible. The connection stays open. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Splits a command that is one line. Between double quotes a backslash escapes; between single ones, only a quote. */
+/** Splits an inline command into words. Backslash escapes work in double quotes; in single ones, only \' does. */
 public final class InlineWords {
     private static final String ESCAPES = "nrtba";
     private static final String ESCAPED = "\n\r\t\b\007";

@@ -1,6 +1,6 @@
 package io.tenure.api.redis.resp;
 
-/** What a client has sent is no command, so there is no telling where the next one begins: it is told, and the connection closed. */
+/** The input is not valid RESP, so the next command cannot be found. The client gets an error and is closed. */
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1;
 

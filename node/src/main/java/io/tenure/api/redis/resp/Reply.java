@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A reply, in the types of RESP3; a client of RESP2 gets the nearest type that it has. Immutable. */
+/** An immutable reply in RESP3 types. A RESP2 client gets the closest type that RESP2 has. */
 public sealed interface Reply extends Encodable {
     Reply OK = new Status("OK");
     Reply NULL = new Absent("$-1\r\n");
@@ -72,7 +72,7 @@ public sealed interface Reply extends Encodable {
         }
     }
 
-    /** Begins with the word that clients go by. What a user wrote may stand in it: it is made one line. */
+    /** An error that begins with its code, such as ERR. It may quote user input, so it is sent as one line. */
     record Failure(String text) implements Reply {
         @Override
         public void writeStart(ByteBuf out, boolean resp3) {
@@ -138,7 +138,7 @@ public sealed interface Reply extends Encodable {
         }
     }
 
-    /** Lines for a person, which {@code redis-cli} shows as they are. */
+    /** Human-readable lines, which {@code redis-cli} prints verbatim. */
     record Text(List<Raw> lines) implements Reply {
         @Override
         public void writeStart(ByteBuf out, boolean resp3) {

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** One command as it was sent: its name at place 0, then its arguments. */
+/** One command as the client sent it: its name at position 0, then its arguments. */
 public final class Request {
     /** The memory of a word's array, and its share of the steps that are made of it. */
     static final int WORD_OVERHEAD_BYTES = 96;

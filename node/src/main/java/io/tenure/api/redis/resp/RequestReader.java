@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the commands in what a connection brings, in pieces of any size: arrays of bulk strings, or lines as a person types them. Each
- * byte is looked at once, and copied when its word is whole. A command that is too large is passed over and refused: who is still
- * sending would hear nothing of an error if the connection were closed.
+ * Parses commands incrementally, as arrays of bulk strings or as inline commands. Each byte is scanned once, and copied
+ * when its word is complete. An oversized command is skipped and refused, because a client that is still sending would
+ * miss the error if the connection were closed.
  */
 public final class RequestReader {
     static final int WORDS_MAX = 100_000;
