@@ -4,9 +4,8 @@ import io.tenure.protocol.HostPort;
 import java.util.SortedMap;
 
 /**
- * What a node tells clients of its cluster.
+ * The cluster as this node describes it to clients.
  *
- * @param nodeId this node
- * @param clientAddresses of all members, this one included: where clients reach them, as advertised
+ * @param clientAddresses the advertised client addresses of all members, including this node
  */
 public record ClusterView(String clusterId, int nodeId, SortedMap<Integer, HostPort> clientAddresses) {}

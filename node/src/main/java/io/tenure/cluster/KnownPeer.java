@@ -1,12 +1,11 @@
 package io.tenure.cluster;
 
 /**
- * Out of which data folder, and in which of its lives, a peer was last seen to speak.
+ * The data directory and the boot with which a peer last connected.
  *
- * @param id the peer's node id
- * @param incarnation drawn when the folder was made
- * @param bootCount how often the peer has started out of that folder; {@link #SHUT_OUT} if that folder may speak no more
- * @param bootId drawn by the peer at that start: two with one count tell that the folder was put back; 0 if there is none
+ * @param incarnation the random ID of the peer's data directory
+ * @param bootCount how often the peer has started from that directory; {@link #SHUT_OUT} if the directory is banned
+ * @param bootId the random ID of that boot, or 0; two IDs with the same count reveal a restored directory
  */
 public record KnownPeer(int id, long incarnation, long bootCount, long bootId) {
     /** More than any folder reaches: every later start out of it is one too late. */

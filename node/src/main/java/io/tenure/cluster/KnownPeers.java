@@ -13,9 +13,9 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * The data folder and the life that each peer has shown last. A member that comes back with another folder, or an older copy of
- * its own, has forgotten votes and promises that it gave, and must not speak as if it had not (docs/internals/lease.md, 7.2): it is let
- * in only if it knows that it has forgotten. Confined to the network thread.
+ * Tracks each peer's last known data directory and boot. A member that returns with another directory, or an older copy
+ * of its own, has lost votes and promises that it gave (docs/internals/lease.md, 7.2). It is admitted only if it
+ * declares that it is rejoining. Confined to the network thread.
  */
 public final class KnownPeers {
     private static final String WAY_OUT =

@@ -1,6 +1,6 @@
 package io.tenure.cluster;
 
-/** Is told, on the event loop, how the links to peers fare. */
+/** Is notified, on the event loop, when a connection to a peer opens or closes. */
 public interface LinkListener {
     /** The link stands, for the first time or again. */
     default void up(int peer) {}

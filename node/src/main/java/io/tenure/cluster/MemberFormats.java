@@ -4,7 +4,7 @@ import io.tenure.stage.Wakeable;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** To which format of log and snapshots each member allows a switch. The network thread tells, any thread asks. */
+/** The highest storage format that each member allows. The network thread updates it; any thread may read it. */
 public final class MemberFormats {
     private final int own;
     private final Wakeable changed;
@@ -12,7 +12,7 @@ public final class MemberFormats {
     /** Never changed, but replaced. */
     private volatile Map<Integer, Integer> ofPeers;
 
-    /** Begins with what an earlier life has noted of the peers; {@code changed} rings when that is to be noted anew. */
+    /** Starts with the persisted formats of the peers. {@code changed} is woken when they must be saved again. */
     public MemberFormats(int own, Map<Integer, Integer> noted, Wakeable changed) {
         this.own = own;
         this.ofPeers = noted;

@@ -7,10 +7,10 @@ import java.util.SortedMap;
 /**
  * This node and its peers.
  *
- * @param peerAddresses where peers are reached; this node's own entry is not used
- * @param known shared by server and links
- * @param members ids of all members, this node's among them, in ascending order
- * @param listedIn the file that names the members, for messages
+ * @param peerAddresses the addresses of the peers; this node's own entry is not used
+ * @param known shared by the peer server and the outgoing connections
+ * @param members the IDs of all members, including this node, in ascending order
+ * @param listedIn the file that lists the members, for error messages
  */
 public record Membership(
         NodeIdentity self,

@@ -1,12 +1,12 @@
 package io.tenure.cluster;
 
 /**
- * Who a node is, as it says in handshakes.
+ * The identity that a node presents in handshakes.
  *
- * @param incarnation drawn when its data folder was made; another folder is another incarnation
- * @param bootCount how often it has started out of that folder
- * @param bootId drawn at this start, never 0; 0 while it repairs its files, before it has started
- * @param rejoining whether it started having forgotten what it voted for, promised and acknowledged
+ * @param incarnation the random ID of its data directory, chosen when the directory was created
+ * @param bootCount how often it has started from that directory
+ * @param bootId the random ID of this boot; 0 only while it repairs its files, before it has started
+ * @param rejoining whether it started after losing its votes, promises and acknowledged entries
  */
 public record NodeIdentity(
         String clusterId, int nodeId, long incarnation, long bootCount, long bootId, boolean rejoining) {}

@@ -7,15 +7,12 @@ import java.util.List;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * Messages of peers on their way to one consumer. Each peer has a bounded ring of its own, and they are emptied in turns: who
- * sends more than is taken loses messages of its own, and never pushes out a leader's heartbeat. Many producers, one
- * consumer; nobody waits.
+ * Queues messages from peers for one consumer. Each peer has its own bounded queue, and they are drained round-robin,
+ * so a flooding peer loses only its own messages and never displaces a heartbeat. Producers may be many; none blocks.
  */
 public final class PeerInbox {
-    /** Takes a message. */
     @FunctionalInterface
     public interface Receiver {
-        /** The peer {@code from} has sent {@code message}. */
         void receive(int from, PeerMessage message);
     }
 
@@ -23,7 +20,7 @@ public final class PeerInbox {
     private final List<ManyToOneConcurrentArrayQueue<PeerMessage>> rings;
     private final Wakeable doorbell;
 
-    /** Makes a ring of {@code countOfEachMax} places, rounded up to a power of two, for each peer; all ring at each offer. */
+    /** Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. Each offer wakes the consumer. */
     public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable doorbell) {
         this.peers = peers.stream().mapToInt(Integer::intValue).toArray();
         this.rings = new ArrayList<>(peers.size());

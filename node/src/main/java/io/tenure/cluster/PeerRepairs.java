@@ -5,20 +5,16 @@ import io.tenure.stage.Wakeable;
 import java.util.function.Consumer;
 
 /**
- * What damaged peers want of this node's files, on its way from the raft agent to the log stage, and what was read for them, on
- * its way back. Peers ask as much as they like: what finds no room is dropped, and asked again.
+ * Carries the repair requests of peers from the Raft agent to the log stage, and the replies back. The queues are
+ * bounded: what does not fit is dropped, and the peer retries.
  */
 public final class PeerRepairs {
     private static final int WAITING_MAX = 64;
 
-    /**
-     * A peer wants something.
-     *
-     * @param commitIndex this node's, before anything is read
-     */
+    /** A peer's request, with this node's commit index from before any file is read. */
     public record Question(int peer, RepairMessage.Request request, long commitIndex) {}
 
-    /** What a peer is to be sent. */
+    /** A reply to send to a peer. */
     public record Answer(int peer, RepairMessage.Reply reply) {}
 
     private final Inbox<Question> questions;

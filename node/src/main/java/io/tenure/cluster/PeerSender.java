@@ -2,7 +2,7 @@ package io.tenure.cluster;
 
 import io.tenure.raft.PeerMessage;
 
-/** The way to the peers. Used by the raft agent's thread only, but for {@link #refusal}. */
+/** Sends messages to peers. Confined to the Raft agent's thread, except for {@link #refusal}. */
 public interface PeerSender {
     /**
      * Hands over a message; never waits. The message may be lost, as Raft allows.

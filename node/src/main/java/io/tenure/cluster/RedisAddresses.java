@@ -5,10 +5,8 @@ import io.tenure.protocol.proto.HelloReply;
 import java.util.regex.Pattern;
 
 /**
- * Where a member takes Redis clients that others send to it. Told in the handshake of peers, so it is never a listener that is off.
- *
- * @param plain null if there is none
- * @param cluster null if there is none
+ * The addresses of a member's Redis listeners, for redirects. Each is null if that listener is off. They come from the
+ * peer handshake, so they always describe the running process.
  */
 public record RedisAddresses(HostPort plain, HostPort cluster) {
     /** Of a member without such listeners, or of an older release. */

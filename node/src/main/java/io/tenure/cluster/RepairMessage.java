@@ -6,15 +6,15 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
 import java.util.List;
 
-/** How a node whose files are damaged gets back what they lack, before it takes part. Proves nothing of any lease. */
+/** Messages with which a node repairs corrupt files before it joins Raft. They have no effect on leases. */
 public sealed interface RepairMessage extends PeerMessage {
     /**
-     * Asks for entries, or else for a piece of a snapshot.
+     * Asks for log entries or for a chunk of a snapshot.
      *
-     * @param firstIndex index of the first entry that is wanted; 0 to ask for a snapshot
-     * @param snapshot which snapshot the piece is of, {@link EntryId#NONE} for the peer's present one
-     * @param offset where the piece begins
-     * @param lowestIndex a snapshot that does not reach this index is no help: the peer makes one that does, once it can
+     * @param firstIndex the index of the first entry wanted; 0 to ask for a snapshot
+     * @param snapshot the snapshot to read from, or {@link EntryId#NONE} for the peer's current one
+     * @param offset where the chunk begins
+     * @param lowestIndex the snapshot must reach this index; otherwise the peer takes a new one as soon as it can
      */
     record Request(long firstIndex, EntryId snapshot, long offset, long lowestIndex) implements RepairMessage {
         /** Asks for entries. */
@@ -24,22 +24,19 @@ public sealed interface RepairMessage extends PeerMessage {
     }
 
     /**
-     * Answers {@link Request}.
+     * The response to a {@link Request}.
      *
-     * @param term that of the sender's metadata, which may lag behind its log after a crash
-     * @param commitIndex up to here the entries are committed, as the sender knew before it read them
-     * @param log {@link Entries#NONE} if a snapshot was asked for
-     * @param chunk a piece of a snapshot, or null
-     * @param copy what the sender can be expected to have
+     * @param term the term in the sender's metadata, which may lag behind its log after a crash
+     * @param commitIndex the sender's commit index from before it read the entries
+     * @param log {@link Entries#NONE} if a snapshot was requested
+     * @param chunk a chunk of a snapshot, or null
      */
     record Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy) implements RepairMessage {}
 
     /**
-     * A stretch of the log of a node that answers.
+     * A range of the responding node's log, which may be empty.
      *
-     * @param firstIndex index of the first of {@code entries}
-     * @param previousTerm term of the entry before the first; {@link EntryId#NONE}'s if the node can't tell
-     * @param entries maybe none
+     * @param previousTerm the term of the entry before the first, or that of {@link EntryId#NONE} if it is unknown
      */
     record Entries(long firstIndex, long previousTerm, List<Entry> entries) {
         /** Nothing of the log. */
@@ -58,11 +55,11 @@ public sealed interface RepairMessage extends PeerMessage {
     }
 
     /**
-     * How the files of a node stand that answers.
+     * The state of the responding node's files.
      *
-     * @param repairing whether it repairs them itself, so that it takes no part, and makes no snapshot
-     * @param damaged whether its own copy of what was asked for is damaged, too; of a node that takes part, whether it rejoins
-     * @param snapshotIndex last index that its snapshot includes; 0 if it has no good one
+     * @param repairing whether it is repairing them itself, and so neither runs Raft nor takes snapshots
+     * @param damaged whether its copy of the requested data is corrupt too; for a running node, whether it is rejoining
+     * @param snapshotIndex the last index in its snapshot; 0 if it has no valid one
      */
     record Copy(boolean repairing, boolean damaged, long snapshotIndex) {}
 }
