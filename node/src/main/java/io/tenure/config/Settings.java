@@ -15,23 +15,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All that an operator decides about a node. Read once, checked as a whole, immutable. The keys of the file are the
- * names of these components; {@code deploy/local/node0.yaml} explains them.
+ * The immutable settings of a node, read once and validated as a whole. The keys in the file are the names of these
+ * components; {@code deploy/local/node0.yaml} explains them.
  *
- * @param source the file and its lines, for complaints that come later, such as a port that is taken
- * @param nodeId this node
- * @param clusterId names the cluster; nodes and clients of another one are refused
- * @param members all nodes of the cluster, this one among them, in the order of their ids
- * @param bindAddress host to bind both ports to, or null: then each is bound as advertised
- * @param dataDir folder that holds the nodes' folders
- * @param profile where the timing comes from, as far as the file doesn't say otherwise
- * @param adaptiveTiming whether that is only what timing begins with: then it fits the measured round trips
- * @param strictLease neither reads nor writes without a lease
- * @param clockDriftMax how far the rate of a clock may be off, as a fraction (docs/internals/lease.md, 1.1)
- * @param formatMax the latest format of log and snapshots to which the cluster may switch
- * @param placement which member is to lead
- * @param redis the listeners for Redis clients
- * @param http the listener for monitors and {@code curl}
+ * @param source the file and its line numbers, for later errors such as a port that is in use
+ * @param clusterId the cluster's name; nodes and clients of another cluster are refused
+ * @param members all nodes of the cluster, including this one, ordered by ID
+ * @param bindAddress the host to bind the peer and client ports to, or null to bind each as advertised
+ * @param dataDir the parent of the nodes' data directories
+ * @param profile supplies the timing that the file does not set
+ * @param adaptiveTiming whether the timing only starts with these values and then adapts to measured round trips
+ * @param strictLease whether the leader refuses both reads and writes without a lease
+ * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
+ * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
  */
 public record Settings(
         SettingsSource source,
@@ -57,12 +53,10 @@ public record Settings(
         LogLevel logLevel) {
 
     /**
-     * A node of the cluster.
+     * A node of the cluster, with its advertised addresses for peers and for clients.
      *
-     * @param peer address at which the others reach it
-     * @param client address at which clients do
-     * @param region where it is, or null
-     * @param priority of those that could lead, one of the highest is to
+     * @param region null if it is not set
+     * @param priority among the members that could lead, one with the highest priority is preferred
      */
     public record Member(int id, HostPort peer, HostPort client, String region, int priority) {
         private String summary() {
@@ -72,7 +66,7 @@ public record Settings(
         }
     }
 
-    /** Timing by the kind of network. */
+    /** A preset of timing values for a kind of network. */
     public enum Profile {
         /** One data centre. */
         LAN,
@@ -104,11 +98,11 @@ public record Settings(
             int heartbeatMillis, int leaseMillis, int electionTimeoutMinMillis, int electionTimeoutMaxMillis) {}
 
     /**
-     * What becomes of {@code dump.txt}.
+     * The settings of {@code dump.txt}.
      *
-     * @param dumpLinesPerSecond statements on entries and requests in a second; of the others none is left out
-     * @param fileBytesMax size at which a new file is begun
-     * @param filesKept older files kept beside it
+     * @param dumpLinesPerSecond the rate limit for statements about entries and requests; others are never dropped
+     * @param fileBytesMax the size at which the file is rotated
+     * @param filesKept the number of rotated files to keep
      */
     public record Dump(boolean enabled, int dumpLinesPerSecond, long fileBytesMax, int filesKept) {
         String summary() {
@@ -120,7 +114,6 @@ public record Settings(
         }
     }
 
-    /** Copies the list. */
     public Settings {
         members = List.copyOf(members);
     }
@@ -150,12 +143,10 @@ public record Settings(
         return new SettingsParser(fileName, text).settings();
     }
 
-    /** This node. */
     public Member self() {
         return member(nodeId);
     }
 
-    /** The member of this id. */
     public Member member(int id) {
         return members.stream()
                 .filter(member -> member.id == id)

@@ -1,8 +1,8 @@
 package io.tenure.config;
 
 /**
- * Settings that can't be used. The message is meant for the operator and stands alone:
- * {@code node0.yaml:7: leaseMillis: 20000 is not allowed: too large; allowed: 105..10000}.
+ * The settings are invalid. The message is meant for the operator and needs no context: {@code node0.yaml:7:
+ * leaseMillis: 20000 is not allowed: too large; allowed: 105..10000}.
  */
 public class SettingsException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Gets the text out of a settings file. */
+/** Reads and decodes the text of a settings file. */
 final class SettingsFile {
     /** A file larger than this is something else. */
     private static final int FILE_BYTES_MAX = 256 << 10;

@@ -4,7 +4,7 @@ import io.tenure.command.FileNames;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
 
-/** Reads {@code dataDir}. A path means what it says: what a shell would have replaced is refused, as long as no folder has that very name. */
+/** Reads {@code dataDir}. It refuses unexpanded shell syntax, such as {@code ~}, unless that very path exists. */
 final class SettingsFolder {
     private static final Pattern FOLDER = Pattern.compile("[^\\p{Cntrl}]*[^\\p{Cntrl}\\s][^\\p{Cntrl}]*");
     private static final String ALLOWED = "the path of a directory";

@@ -4,11 +4,10 @@ import io.tenure.protocol.HostPort;
 import java.util.Optional;
 
 /**
- * The listener for metrics, health and keys over HTTP (setting {@code http}).
+ * The settings of the HTTP listener ({@code http}).
  *
- * @param port 0 if it is off
- * @param bindAddress host to bind it to
- * @param optional whether the node starts without it if it can't have the port
+ * @param port 0 if the listener is off
+ * @param optional whether the node starts without the listener if it cannot bind the port
  */
 public record SettingsHttp(int port, String bindAddress, boolean optional) {
     static SettingsHttp read(SettingsSection section, SettingsPorts ports) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The names of all settings, and what to say of a name that is none. */
+/** Lists the names of all settings, and suggests a correction for an unknown name. */
 public final class SettingsKeys {
     static final List<String> TOP = List.of(
             "nodeId",

@@ -3,25 +3,23 @@ package io.tenure.config;
 import io.tenure.protocol.Limits;
 
 /**
- * The limits that an operator may set. Bytes may be written with KiB, MiB, GiB.
+ * The limits that an operator may set. Sizes may be written with KiB, MiB or GiB.
  *
- * @param keyBytesMax longest key, in bytes of UTF-8
- * @param valueBytesMax longest value, in bytes of UTF-8
- * @param connectionsMax connections of clients
- * @param clientRingBytes ring between network and core; made larger where eight of the largest requests would not fit
- * @param sessionsMax client sessions remembered
- * @param requestWindow request numbers of a session that may be open at once
- * @param outstandingRequestsMax requests under way in the node; one more is answered BUSY
- * @param outstandingPerConnectionMax requests under way of one connection; at that many it is not read from
- * @param peerQueueBytesMax bytes that wait for the link to one peer; beyond them messages are dropped
- * @param batchBytesMax bytes of entries in one message to a peer (one larger entry travels alone)
- * @param inflightBytesMax bytes of entries sent to a peer and not yet durable there
- * @param uncommittedBytesMax bytes of entries not yet committed; beyond them writes are answered BUSY
- * @param logWindowBytesMax bytes that entries kept in memory for peers that lag take there, more than their lines alone
- * @param segmentBytes size at which logs.txt is put aside and a new one begun
- * @param diskDeadlineMillis age of the oldest outstanding write at which the disk counts as stalled
- * @param diskReserveBytes room on the disk that is kept for term, vote and leases; with less left, writes are refused
- * @param dataBytesMax what the node's folder may hold, the reserve included; {@link #NO_QUOTA} if the disk alone decides
+ * @param connectionsMax the number of client connections
+ * @param clientRingBytes the request queue from the network to the core; enlarged to fit eight of the largest requests
+ * @param sessionsMax the number of client sessions remembered
+ * @param requestWindow how many request numbers of a session may be in flight
+ * @param outstandingRequestsMax the requests in flight in the node; further ones get BUSY
+ * @param outstandingPerConnectionMax the requests in flight on one connection; at this limit, reading pauses
+ * @param peerQueueBytesMax the bytes queued for one peer; further messages are dropped
+ * @param batchBytesMax the bytes of entries in one message to a peer; a larger entry is sent alone
+ * @param inflightBytesMax the bytes of entries sent to a peer and not yet durable there
+ * @param uncommittedBytesMax the bytes of uncommitted entries; further writes get BUSY
+ * @param logWindowBytesMax the memory, including overhead, for entries cached for lagging peers
+ * @param segmentBytes the size at which logs.txt is rolled
+ * @param diskDeadlineMillis the age of the oldest pending write at which the disk counts as stalled
+ * @param diskReserveBytes the disk space reserved for term, vote and leases; with less free, writes are refused
+ * @param dataBytesMax the quota of the data directory, including the reserve, or {@link #NO_QUOTA}
  */
 public record SettingsLimits(
         int keyBytesMax,

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** From text to {@link Settings}: types and ranges first, then what must fit together. */
+/** Parses text into {@link Settings}. It checks types and ranges first, then the rules between settings. */
 final class SettingsParser {
     private static final int NODE_ID_MAX = 9999;
     private static final int MEMBERS_MAX = 31;

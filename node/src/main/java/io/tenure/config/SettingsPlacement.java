@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Where leadership goes by itself (setting {@code placement}, and region and priority of the members).
+ * The settings that move leadership automatically ({@code placement}).
  *
- * @param preferredRegion whose members come before all others, whatever their priority; null if there is none
- * @param settleMillis for how long a better leader must have been well before leadership moves there
- * @param byLatency whether leadership also goes where clients would wait clearly less, among members that are equal else
+ * @param preferredRegion members in this region outrank all others, whatever their priority; null if it is not set
+ * @param settleMillis how long a better leader must have been healthy before leadership moves to it
+ * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency
  */
 public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency) {
     static final Pattern REGION = Pattern.compile("[A-Za-z0-9._][A-Za-z0-9._-]{0,63}");

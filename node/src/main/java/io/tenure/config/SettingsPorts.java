@@ -3,7 +3,7 @@ package io.tenure.config;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The ports that a node's settings have named so far, so that none is named twice. */
+/** Reads the port settings of a node, and refuses a port that is used twice. */
 final class SettingsPorts {
     /** In the place of a port that is not named. */
     static final int OFF = 0;

@@ -4,14 +4,13 @@ import io.tenure.protocol.HostPort;
 import java.util.Optional;
 
 /**
- * The listeners for Redis clients (setting {@code redis}).
+ * The settings of the Redis listeners ({@code redis}). A port of 0 means that the listener is off.
  *
- * @param port of the one that forwards what the leader must do; 0 if it is off
- * @param clusterPort of the one that sends cluster clients to the leader; 0 if it is off
- * @param bindAddress host to bind both to
- * @param optional whether the node starts without a listener whose port it can't have
- * @param timeoutMillis after which a command is answered with an error
- * @param readOnlyStalenessMillis how old the data of a GET after READONLY may be; with 0 it is linearizable
+ * @param port the listener that forwards commands to the leader
+ * @param clusterPort the listener that redirects Redis Cluster clients to the leader
+ * @param optional whether the node starts without a listener whose port it cannot bind
+ * @param timeoutMillis the time after which a command fails with an error
+ * @param readOnlyStalenessMillis how stale a GET after READONLY may be; 0 makes it linearizable
  */
 public record SettingsRedis(
         int port,

@@ -1,11 +1,10 @@
 package io.tenure.config;
 
 /**
- * How often and how fast a running node reads its own files to find rot (setting {@code scrub}).
+ * How often and how fast a running node reads its own files to detect corruption ({@code scrub}).
  *
- * @param everyMillis shortest time between the beginnings of two passes; with much data it is longer, so that a node reads for
+ * @param everyMillis the least time between the starts of two passes; it grows with the data, so that a node reads for
  *     at most a quarter of the time
- * @param bytesPerSecondMax how fast it reads
  */
 public record SettingsScrub(int everyMillis, long bytesPerSecondMax) {
     private static final int WEEK_MILLIS = 7 * 24 * 3600 * 1000;

@@ -71,7 +71,6 @@ final class SettingsSection {
         return prefix + key;
     }
 
-    /** Whether the file sets this key. */
     boolean has(String key) {
         return mapping.fields().containsKey(key);
     }
@@ -118,7 +117,6 @@ final class SettingsSection {
         return whole(key, 0, min, max);
     }
 
-    /** A whole number. */
     int whole(String key, int fallback, int min, int max) {
         if (!has(key)) {
             return fallback;

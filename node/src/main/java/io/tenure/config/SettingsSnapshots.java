@@ -1,12 +1,12 @@
 package io.tenure.config;
 
 /**
- * When snapshots are written, what is kept beside them, and how they are sent (setting {@code snapshots}).
+ * When snapshots are taken, how much log is kept, and how fast snapshots are transferred ({@code snapshots}).
  *
- * @param everyLogBytes bytes of log committed since the last snapshot after which the next is due; or the size of the last
- *     snapshot, if that is larger, so that writing them costs no more than writing the log; the first one up to twice that, as nodes take turns
- * @param keepLogBytes bytes of log kept below a snapshot, for nodes that lag
- * @param bytesPerSecondMax how fast a snapshot is written, and how fast one is sent to another node
+ * @param everyLogBytes the committed log that triggers the next snapshot, or the last snapshot's size if that is
+ *     larger, so that snapshots cost no more than the log; the first waits up to twice as long, to stagger the nodes
+ * @param keepLogBytes the log that is kept before a snapshot, for lagging nodes
+ * @param bytesPerSecondMax the rate limit for writing a snapshot, and for sending one to another node
  */
 public record SettingsSnapshots(long everyLogBytes, long keepLogBytes, long bytesPerSecondMax) {
     private static final long KIB = 1 << 10;

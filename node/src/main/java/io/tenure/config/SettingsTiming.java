@@ -6,7 +6,7 @@ import io.tenure.raft.lease.ClockDrift;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Durations: those of the profiles, what the file puts in their place, and what must hold between them. */
+/** Resolves the timing from the profile and the file's overrides, and checks the rules between the values. */
 public final class SettingsTiming {
     private static final int HEARTBEAT_MILLIS_MIN = 5;
     private static final int HEARTBEAT_MILLIS_MAX = 5000;

@@ -21,11 +21,10 @@ import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * A settings file as nodes that know their lines. Built from the parser's events rather than by its loader, which
- * forgets lines, and with less of YAML: no anchors, tags, second documents or deep nesting.
+ * A settings file as a tree whose nodes know their line numbers. It is built from the YAML parser's events, because the
+ * loader discards line numbers. Anchors, tags, multiple documents and deep nesting are refused.
  */
 final class SettingsTree {
-    /** Anything that stands in the file. */
     sealed interface Node permits Scalar, Mapping, Sequence {
         /** Where it starts, from 1. */
         int line();
@@ -40,7 +39,6 @@ final class SettingsTree {
     /** The value of a key, and the line of that key. */
     record Field(int line, Node value) {}
 
-    /** A list. */
     record Sequence(int line, List<Node> items) implements Node {}
 
     private static final int DEPTH_MAX = 8;
