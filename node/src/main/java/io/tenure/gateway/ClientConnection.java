@@ -5,7 +5,7 @@ import io.tenure.model.TxnResult;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 
-/** A client as the {@link ClientGateway} sees it. Called on the gateway's thread only. */
+/** A client connection as the {@link ClientGateway} sees it. Called on the gateway's thread only. */
 public interface ClientConnection {
     /** Hands over an answer; never waits. It leaves at the next {@link #flush}. */
     void send(ClientReply reply);
@@ -22,7 +22,7 @@ public interface ClientConnection {
                 .build());
     }
 
-    /** Hands over the answer to a transaction whose verdict {@link TxnResult#isOneSet}. */
+    /** Sends the response to a transaction whose result {@link TxnResult#isOneSet}. */
     default void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
         send(Responses.judged(requestId, nodeId, evaluated));
     }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where the requests come from that this node has served as leader: clients tell their round trips to the members now and then, and
- * are taken together by the member that is nearest to them. Older requests count for less. Confined to the network thread.
+ * Estimates where this leader's requests come from. Clients periodically report their round trips to the members, and
+ * are grouped by their nearest member. Older requests weigh less. Confined to the network thread.
  */
 final class ClientOrigins {
     /** After so long, a request counts for a third. */

@@ -24,8 +24,8 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Client requests from the network threads to the raft agent: an Agrona ring buffer, bounded in bytes. A full ring is
- * the signal for BUSY. Many producers, one consumer.
+ * Queues client requests from the network threads to the Raft agent, in an Agrona ring buffer that is bounded in bytes.
+ * When it is full, clients get BUSY. It has many producers and one consumer.
  */
 public final class ClientRing {
     private static final int OPEN_SESSION = 1;
@@ -69,7 +69,7 @@ public final class ClientRing {
     /** Taken out last. */
     private final Write taken = new Write();
 
-    /** What takes the requests out; runs on the consumer's thread. */
+    /** Receives the requests, on the consumer's thread. */
     public interface Handler {
         /** A write; as it is during the call only. */
         void onWrite(long ticket, Write write);
@@ -185,7 +185,6 @@ public final class ClientRing {
                 countMax);
     }
 
-    /** Whether nothing waits. */
     public boolean isEmpty() {
         return ring.size() == 0;
     }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where the time of slow writes went, from the reading of a request to its answer. Of writes that are committed together it sees the
- * oldest. It keeps the slowest of each second, and sums up the slowest hundredth. The gateway's thread records and asks for
- * {@link #slowest}; any may read the sums, and sees them as they were a moment ago.
+ * Records where slow writes spend their time, from request to response. It samples the oldest write of each commit,
+ * keeps the slowest of each second, and sums up the slowest 1%. Only the gateway's thread records and calls
+ * {@link #slowest}; any thread may read the sums, which may lag slightly.
  */
 public final class FlightRecorder {
     /** Seconds with writes of which one is kept. */
@@ -23,7 +23,7 @@ public final class FlightRecorder {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** The bound of the slowest hundredth rises by a slow write as much as it falls by 99 others. */
+    /** The p99 estimate rises by a slow write as much as it falls by 99 others. */
     private static final double RISE = 1.1;
 
     private static final double FALL = Math.pow(RISE, -1.0 / 99);
@@ -51,7 +51,7 @@ public final class FlightRecorder {
     private final ArrayDeque<Flight> slowestBySecond = new ArrayDeque<>();
     private double slowNanos = 1_000_000;
 
-    // Of the slowest hundredth.
+    // Counts only the slowest 1%.
     private final long[] closedBy;
     private long queueNanos;
     private long commitNanos;

@@ -8,9 +8,9 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.Traffic;
 
-/** What a {@link ClientGateway} has counted since its start. Its thread counts; any may read, and sees counts that are a moment old. */
+/** The counters of a {@link ClientGateway}. Its thread updates them; other threads may read slightly old values. */
 public final class GatewayMeter {
-    /** How a read has ended. */
+    /** The outcome of a read. */
     public enum ReadEnd {
         /** On the network thread: by the lease, or of data that were new enough. */
         AT_ONCE,

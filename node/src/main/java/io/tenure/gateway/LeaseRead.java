@@ -7,22 +7,20 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A read that rests on the leader's lease alone: no disk, no peer, no hop (docs/internals/lease.md, 8.1). Each step looks at shared
- * state once, so that a test can have the world change between any two:
+ * A linearizable read under the leader's lease, which needs no disk, peer or other thread (docs/internals/lease.md,
+ * 8.1). Each step reads shared state once, so that a test can change that state between any two steps:
  *
  * <ol>
- *   <li>load the published lease; there must be one, and it must cover the key (no limbo);
- *   <li>the applied index must have reached the lease's floor;
- *   <li>read the map, while no transaction is half applied;
- *   <li>read the clock, the real one and now: it must be before the lease's end;
- *   <li>load the published lease again: it must speak for the same leadership and epoch, and not have been cut short.
+ *   <li>Load the published lease. It must exist, and the key must not be in limbo.
+ *   <li>Check that the applied index has reached the lease's minimum index.
+ *   <li>Read the map, while no transaction is half applied.
+ *   <li>Read the clock itself, not a cached time. It must be before the lease's end.
+ *   <li>Load the lease again. It must have the same leadership and epoch, and must not have been shortened.
  * </ol>
  *
- * The read takes effect at step 3, which lies between request and answer. As the lease still held at step 4, no other leader had
- * committed anything by then, and whatever this one acknowledged before the request was in the map. A pause anywhere, even after
- * the last step, makes the answer late, not stale. Whoever may not use the lease asks a quorum.
- *
- * <p>One read at a time, on one thread; the published lease, store and clock change under it at will.
+ * <p>The read takes effect at step 3. The lease was still valid at step 4, so no other leader had committed anything,
+ * and the map had every write acknowledged before the request. A pause at any point makes the response late, not stale.
+ * If a check fails, the read needs a quorum. One thread runs one read at a time, while lease and store change freely.
  */
 public final class LeaseRead {
     private enum Step {

@@ -7,9 +7,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * A read of what this node has applied, whoever leads (docs/internals/lease.md, 8.4 and 8.5): not older than asked, or not older than
- * what a session has seen. The clock is read last, so a pause on the way makes the data count as older, never as newer. One
- * read at a time, on one thread.
+ * A bounded-staleness or session read of this node's applied state, on any node (docs/internals/lease.md, 8.4, 8.5).
+ * The clock is read last, so a pause makes the data count as older, never newer. One thread runs one read at a time.
  */
 final class LocalRead {
     /** Any age will do. */

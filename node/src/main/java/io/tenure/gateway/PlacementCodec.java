@@ -4,7 +4,7 @@ import io.tenure.model.Placement;
 import io.tenure.protocol.proto.Outlook;
 import io.tenure.protocol.proto.Waits;
 
-/** What clients are told of the members as leaders. */
+/** Encodes for clients how suitable each member is as leader. */
 final class PlacementCodec {
     private static final long NANOS_PER_MICRO = 1000;
 

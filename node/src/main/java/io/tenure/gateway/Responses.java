@@ -28,13 +28,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Words the answers to clients. */
+/** Builds the responses to clients in the wire protocol. */
 final class Responses {
     private static final NodeStatus BEFORE_FIRST = new NodeStatus(
             Role.FOLLOWER, -1, Reply.NO_LEADER, false, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** What a client hears of an outcome: its name on the wire, and the reason for a person. */
+    /** An outcome as clients see it: its value on the wire, and a human-readable reason. */
     private record Told(Outcome outcome, String reason) {}
 
     private final ClusterView cluster;

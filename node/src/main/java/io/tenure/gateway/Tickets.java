@@ -5,12 +5,11 @@ import io.tenure.protocol.proto.ReadMode;
 import java.util.Arrays;
 
 /**
- * Who waits for which ticket: a bounded table. A ticket keeps its place until it is answered, though its client may be gone
- * by then, so that there are never more answers on their way than places. A ticket is a slot and how often the slot has
- * been used, so a second answer finds nothing.
+ * A bounded table of pending requests. A request keeps its slot until its response arrives, even if the client has
+ * left, so responses never outnumber slots. A ticket is a slot and its use count, so a second response finds nothing.
  */
 final class Tickets {
-    /** What a ticket was taken for. */
+    /** The kind of request that a ticket belongs to. */
     enum Kind {
         WRITE,
         GET,
@@ -20,7 +19,7 @@ final class Tickets {
         TRANSFER
     }
 
-    /** What a read is answered with. */
+    /** The form of a read's response. */
     enum Shape {
         TEXT,
         BYTES,

@@ -12,7 +12,7 @@ import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.storage.entry.KeyValue;
 
-/** Verdicts and keys in the words of the wire. Values are not copied: their arrays never change. Any thread. */
+/** Encodes transaction results and keys for the wire, on any thread. Values are immutable and are not copied. */
 final class TxnResultCodec {
     private TxnResultCodec() {}
 

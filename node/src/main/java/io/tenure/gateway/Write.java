@@ -5,8 +5,8 @@ import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client's write on its way from the wire to the log: what it does to which key, and under which name. One object serves for all
- * writes of a thread, one after the other. Key and value are not copied: they last as long as the memory that they lie in.
+ * A client's write, with its request ID, between the wire and the log. Each thread reuses one instance for all its
+ * writes. Key and value are views, so they are valid only as long as the underlying buffer.
  */
 public final class Write {
     private final UnsafeBuffer key = new UnsafeBuffer();
