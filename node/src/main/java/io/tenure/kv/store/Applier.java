@@ -14,8 +14,8 @@ import io.tenure.storage.entry.LineParser;
 import java.util.List;
 
 /**
- * Applies committed entries in order and then answers: what a client is told is visible to every reader by then. Fed by a
- * ring; one thread at a time. A large batch takes several turns, as the thread may be the one that sends heartbeats.
+ * Applies committed entries in order and then responds, so an acknowledged write is visible to every reader. It is fed
+ * by a queue and runs on one thread. A large batch takes several turns, as that thread may also send heartbeats.
  */
 public final class Applier implements Stage {
     private static final int BATCHES_A_TURN = 64;
@@ -50,7 +50,7 @@ public final class Applier implements Stage {
 
     private long cleanAtNanos = NEVER;
 
-    /** Is told of all entries that are applied; not of those replayed at a restart. */
+    /** Is notified of all applied entries, except those replayed at a restart. */
     public interface AppliedListener {
         /**
          * Entries were applied, in order. One thread at a time.
@@ -90,7 +90,7 @@ public final class Applier implements Stage {
                 return 1;
             }
         }
-        // Whoever loads a snapshot rings when it is done.
+        // The snapshot loader wakes this stage when it is done.
         return batches.isEmpty() || store.isLoading() ? 0 : 1;
     }
 

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /**
- * The slots of all keys whose hashes begin with the same bits: open addressing, at most three quarters full. A slot is one number,
- * read and written whole: the first 27 bits of the hash, then the place of the record in its {@link Slabs}. Slots are never
- * emptied, or the keys behind them could not be found: a deleted key leaves a dead one.
+ * An open-addressing hash table, at most three quarters full, for the keys that share a hash prefix. A slot is one
+ * atomic long: the hash's first 27 bits, then the record's position in {@link Slabs}. A deleted key leaves a tombstone,
+ * because an empty slot would hide the keys after it.
  */
 final class Bucket {
     static final long EMPTY = 0;

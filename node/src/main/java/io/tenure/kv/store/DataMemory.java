@@ -1,6 +1,6 @@
 package io.tenure.kv.store;
 
-/** How much memory the keys and values take, counted, whatever they lie in. Any thread. */
+/** Accounts for the memory of keys and values, independently of how they are stored. Any thread may call it. */
 public interface DataMemory {
     /** What all of them take, in a measure in which members with the same data count the same. */
     long dataBytes();

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The keys that have a deadline, the earliest first, as of what is applied. It only names them: whether a deadline still stands is
- * for a leader to see at the tip of its log. Written by whoever sets values, read by any thread.
+ * An index of the applied keys that have a TTL, earliest expiry first. The leader must still check each expiry time
+ * against its pending entries. The thread that writes the store updates it; any thread may read it.
  */
 public final class Deadlines {
     /** What {@link #firstMillis} is if no key has a deadline. */

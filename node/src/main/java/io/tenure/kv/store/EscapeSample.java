@@ -2,7 +2,7 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.LineFormat;
 
-/** Tells by some of the keys and values that were set how much longer they are as text. One thread samples, any may ask. */
+/** Estimates from samples how much escaping enlarges keys and values. One thread samples; any thread may read. */
 final class EscapeSample {
     /** Odd, as keys and values come in turns. */
     private static final int EVERY = 61;

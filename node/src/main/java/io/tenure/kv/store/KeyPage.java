@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Keys in order, in one array: from its front two bytes a key that say where it lies, from its back the keys, each behind its length.
- * The array is seldom replaced, so the collector has little to copy. One thread at a time.
+ * A page of sorted keys in one array: two-byte offsets grow from the front, and length-prefixed keys from the back. The
+ * array is rarely replaced, so the GC has little to copy. Not thread-safe.
  */
 final class KeyPage {
     /** What a key takes beside its bytes. */

@@ -10,35 +10,33 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Keys and values by the hash of the key. A directory leads by the first bits of the hash to a {@link Bucket}, whose slots have the
- * places of the records in {@link Slabs}. One thread at a time writes, any number read meanwhile. That the hashes are equal proves
- * nothing: the keys are always compared.
+ * The hash table of keys and values. A directory maps a hash prefix to a {@link Bucket}, whose slots point to records
+ * in {@link Slabs}. It has one writer at a time and any number of concurrent readers. Keys are always compared in full.
  *
- * <p>Nothing is done in one go: a bucket that is full is made larger or split, a slab that is mostly dead is copied, each in less than a
- * millisecond. {@link #image} costs a copy of the directory: until somebody has looked through that, the writer keeps the slots of a bucket for
- * him before it first changes something in there.
+ * <p>Maintenance is incremental: growing or splitting a bucket, or compacting a slab, takes less than a millisecond.
+ * {@link #image} copies only the directory; until it has been read, the writer copies a bucket before changing it.
  *
- * <p>Why readers need no lock. The writer, to set a key:
+ * <p>Readers need no lock. To set a key, the writer does this:
  *
  * <ol>
- *   <li>appends the record;
- *   <li>has the slot lead there;
- *   <li>drops the old record. When a slab has none left, its number leads nowhere, and is given again.
+ *   <li>It appends the record.
+ *   <li>It points the slot to the record.
+ *   <li>It drops the old record. When a slab has no records left, its number is cleared and can be reused.
  * </ol>
  *
- * <p>A reader:
+ * <p>A reader does this:
  *
  * <ol>
- *   <li>goes from the directory to the bucket and the slot, which tells a place;
- *   <li>takes the slab of that place;
- *   <li>looks at the slot once more, <em>from the directory on</em>, and whether the number still leads to that slab. If so, the record that it
- *       has is the one that the slot led to, and bytes of records never change. If not, it begins anew.
+ *   <li>It follows the directory to the bucket and the slot, which gives a position.
+ *   <li>It loads the slab of that position.
+ *   <li>It looks up the slot again, <em>starting from the directory</em>, and checks that the number still maps to that
+ *       slab. If so, it has the right record, whose bytes never change. Otherwise it starts over.
  * </ol>
  *
- * <p>Without the third step it could read whatever was written under a number that was given again; without the directory in it, it could
- * trust a bucket in whose place there is a larger one by now, which alone tells that the record has moved. Each step is a load that is seen in this
- * order (acquire), and each of the writer's a store (release). Whoever loads the applied index, which is raised later (volatile), and then calls
- * {@link #get}, finds all that was set before.
+ * <p>Without step 3, a reader could read other data under a reused slab number. Without the directory in step 3, it
+ * could trust a bucket that has been replaced and no longer shows that the record has moved. The reader's steps are
+ * acquire loads and the writer's are release stores. The volatile applied index is raised afterwards, so a thread that
+ * loads it and then calls {@link #get} sees all earlier writes.
  */
 final class KeyTable {
     /** In the place of the deadline of a key that was not there. */
@@ -67,7 +65,6 @@ final class KeyTable {
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
     private static final VarHandle KEPT = MethodHandles.arrayElementVarHandle(long[][].class);
 
-    /** How keys hash. */
     @FunctionalInterface
     interface Hashing {
         /** Hash of the key that lies there. */
@@ -147,7 +144,6 @@ final class KeyTable {
         movesDue = 0;
     }
 
-    /** Keys held. Writer's thread. */
     int size() {
         return size;
     }
@@ -526,7 +522,7 @@ final class KeyTable {
         }
     }
 
-    /** All records as they were at one time. Confined to the thread that reads it. */
+    /** A point-in-time view of all records. Confined to the thread that reads it. */
     final class Image implements AutoCloseable {
         private final long number;
         /** Null once all buckets were taken. Written by the reader. */
@@ -544,7 +540,6 @@ final class KeyTable {
             this.count = count;
         }
 
-        /** Keys held. */
         int count() {
             return count;
         }

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A set of keys in the order of unsigned bytes: a B+tree of {@link KeyPage}s. Each node knows how many keys are below it, so a key has a
- * rank, and a count takes two descents. It is changed in place, as pages of a scan are read by the writer, who alone sees their values
- * of one state. One thread at a time.
+ * A set of keys in unsigned byte order, as a B+tree of {@link KeyPage}s. Each node counts the keys below it, so
+ * counting a range takes two descents. It is updated in place, because scans run on the writer's thread, the only one
+ * that sees consistent values. Not thread-safe.
  */
 final class KeyTree {
     /** The objects of a node, and its place in its parent. */

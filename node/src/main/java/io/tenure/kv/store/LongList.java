@@ -1,8 +1,8 @@
 package io.tenure.kv.store;
 
 /**
- * A fixed number of longs in arrays as large as slabs, which G1 does not copy, however long they live, where they fill a region. An array
- * is made when something is first put there. Confined to one thread.
+ * A fixed-size list of longs, stored in lazily allocated slab-sized arrays. G1 never copies an array that fills a
+ * region, however long it lives. Confined to one thread.
  */
 final class LongList {
     private static final int ARRAY_HEADER_BYTES = 16;

@@ -1,11 +1,11 @@
 package io.tenure.kv.store;
 
 /**
- * What keys and values may take of a node's memory.
+ * The memory limits for keys and values on a node.
  *
- * @param dataBytesMax up to here they may grow
- * @param heldBytesMax more can't be held at all, not even by a node that takes no writes
- * @param regionBytes what the collector gives a large array whole multiples of; 0 if it does not
+ * @param dataBytesMax the size up to which the data may grow
+ * @param heldBytesMax the hard limit, which applies even to a node that accepts no writes
+ * @param regionBytes the GC's region size, to which large arrays are rounded up; 0 if they are not
  */
 public record MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
     /** For a node whose memory is not looked at. */

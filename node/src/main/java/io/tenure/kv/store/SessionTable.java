@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Which writes the log already holds, by session and request number, applied or not. The leader asks it before it
- * appends, so no log ever holds a pair twice and applying is unconditional. Kept by every node from the tags of its own
- * log, and undone when entries are truncated. Confined to the raft agent's thread.
+ * Deduplicates writes: it maps the request IDs in the log, applied or not, to their indexes. The leader checks it
+ * before appending, so no log has an ID twice and applying needs no check. Every node builds it from the session tags
+ * in its own log, and rolls it back when entries are truncated. Confined to the Raft agent's thread.
  */
 public final class SessionTable {
-    /** What the log knows of a request. */
+    /** The result of looking up a request ID. */
     public enum Answer {
         /** Neither this request nor a reason to doubt that: it may be appended. */
         NEW,
@@ -49,7 +49,7 @@ public final class SessionTable {
     private long foundIndex;
     private Receipt foundReceipt;
 
-    /** Of the switch of formats, 0 before: a leader of the first release took any number for a session. */
+    /** The index of the format upgrade, or 0. A leader of the first version accepted any session ID. */
     private long switchIndex;
 
     private final LineParser parser = new LineParser();
@@ -242,7 +242,6 @@ public final class SessionTable {
         evict();
     }
 
-    /** Sessions remembered. */
     public int size() {
         return sessions.size();
     }

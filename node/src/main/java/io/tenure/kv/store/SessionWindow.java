@@ -6,10 +6,9 @@ import io.tenure.model.SessionRecord;
 import java.util.List;
 
 /**
- * The newest request numbers of one session and the log index of each: a ring that covers the numbers from the largest seen
- * down. The upper end never goes back, not even when entries are truncated: what has once left the window stays "too
- * old", since it could not be told from a number never used. Numbers go up to {@link Long#MAX_VALUE}, so loops over them
- * count down from {@link #highest}.
+ * A ring buffer of the log indexes of one session's most recent request numbers. The window never moves back, even on
+ * truncation: a number that has left it stays "too old", because it would look like an unused one. Numbers can reach
+ * {@link Long#MAX_VALUE}, so loops count down from {@link #highest}.
  */
 final class SessionWindow {
     private static final int INITIAL_SLOTS = 16;

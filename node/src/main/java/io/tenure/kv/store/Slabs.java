@@ -8,14 +8,13 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Records of a key and its value, one after the other in arrays that are only ever appended to. So the garbage collector has few
- * things to follow, however many keys there are. A slab of which too little is living is copied to the newest one by {@link
- * KeyTable}, and let go; the collector frees it when no reader holds it any more. A large record has a slab of its own.
+ * Stores key-value records in large append-only arrays, called slabs, so the GC has few objects to trace.
+ * {@link KeyTable} compacts a mostly dead slab into the newest one, and the GC frees it once no reader holds it. A
+ * large record has its own slab. One thread writes; any thread may read by the protocol that the table describes.
  *
- * <p>One thread writes. Any thread that has found a place in the table may read there, as the table says.
- *
- * <p>A record begins with four bytes: whether it is dead (1 bit, for the writer alone), the length of the key (13), of the value (18). Eight
- * more have the revision, and in their highest bit whether a deadline follows. Then come key, value, and that deadline.
+ * <p>A record begins with four bytes: a dead flag (1 bit, for the writer only), the key length (13 bits) and the value
+ * length (18 bits). Eight more hold the revision; their top bit says whether the record has an expiry time. Then come
+ * the key, the value and that expiry time.
  */
 final class Slabs {
     /** Bits of a place: the number of its slab, then where in it the record begins, in units of four bytes. */

@@ -7,10 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The records of an image in the order of keys, sorted in small steps, as one that keeps a processor for a second delays
- * every write on a small machine. The first steps take the places of all records out of the table, so that its writer need not keep
- * buckets for long; the next ones find for each the range of keys that it belongs to; then all change places until each lies in its range,
- * which is sorted when it is its turn.
+ * Sorts the records of a table image by key. It works in small steps, because a second of CPU time would delay every
+ * write on a small machine. It first copies all record positions, so that the table's writer can soon stop preserving
+ * buckets. It then partitions them into key ranges, and sorts each range when it is read.
  */
 final class SortedImage implements SnapshotValues {
     static final int BUCKETS_A_STEP = 64;
@@ -60,7 +59,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** Makes one of a state whose log has its switch of formats there; 0 if it has none. */
+    /** {@code switchIndex} is the index of the format upgrade, or 0 if the log has none. */
     SortedImage(KeyTable.Image image, long switchIndex) {
         this.order = KeyOrder.ofSnapshot(switchIndex);
         this.image = image;

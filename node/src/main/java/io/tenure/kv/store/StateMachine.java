@@ -11,9 +11,8 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The keys and values as of the applied index. Written by the applier alone, or by the one who loads a snapshot while the
- * applier waits; read by any thread. The applied index is raised after the values it stands for, so a reader that sees the
- * index sees them.
+ * The keys and values as of the applied index. Only the applier writes them, or the snapshot loader while the applier
+ * waits; any thread may read. The index is raised after the values are set, so a reader that sees it sees them.
  */
 public final class StateMachine implements StoreReader, DataMemory, KeyValueSink {
     /** What {@link #appliedIndex} is while a snapshot is loaded: nobody may read then. */
@@ -194,7 +193,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return transactionMark.get();
     }
 
-    /** Index of the switch of formats, and so the revision of all keys from before; 0 until it is applied. Any thread. */
+    /** The format upgrade's index, which is the revision of all older keys; 0 until it is applied. Any thread. */
     public long switchIndex() {
         return switchIndex;
     }
@@ -230,7 +229,6 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return keyValue == null ? null : KeyValue.value(keyValue);
     }
 
-    /** Whether a snapshot is being loaded. */
     boolean isLoading() {
         return appliedIndex == LOADING;
     }
@@ -245,7 +243,6 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return keys;
     }
 
-    /** Keys held. */
     public int size() {
         return values.size();
     }
@@ -407,7 +404,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         loadedBytes = 0;
     }
 
-    /** The snapshot that is being loaded has the switch of formats there; 0 if it is from before. */
+    /** Sets the format upgrade's index for the snapshot that is being loaded; 0 if the snapshot is older. */
     public void loadSwitch(long index) {
         switchIndex = index;
     }

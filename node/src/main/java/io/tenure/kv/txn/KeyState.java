@@ -12,7 +12,7 @@ final class KeyState {
     /** In cluster time; 0 if the key does not expire. */
     final long deadlineMillis;
 
-    /** Whether the value starts with the one that the key has at the tip. */
+    /** Whether the value starts with the one that the key has in the pending state. */
     final boolean keepsValue;
 
     /** The rest of the value. */

@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What lines that are not applied yet do to keys. Most are applied before anybody asks for their key, so a line that sets or deletes one
- * is noted by the hash in its tag, and parsed only when a key of that hash is looked for. One thread.
+ * The changes that unapplied log entries make to keys. Most are applied before their key is needed, so a SET or DEL is
+ * indexed by the key hash in its tag and parsed only when that hash is looked up. Confined to one thread.
  */
 final class PendingKeys {
     /** What one line leaves of one key. */

@@ -14,9 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The keys as they will be once all of a leader's log is applied: the store, and over it what the lines beyond it do. Those are read only when
- * a transaction asks or keys expire; else plain SETs pay nothing. The applier goes on meanwhile, but only with keys that are answered from here. Good for one
- * leadership, in which the log is never cut. Confined to the raft agent's thread.
+ * The keys as they will be once the leader's whole log is applied: the store, overlaid with the unapplied entries.
+ * These are read only for transactions and expiry, so plain SETs cost nothing. The applier runs concurrently, but only
+ * changes keys that the overlay covers. It is valid for one leadership, during which the log is never truncated.
+ * Confined to the Raft agent's thread.
  */
 public final class PendingState {
     private static final int CHANGES_MAX = 1_000_000;
@@ -98,16 +99,16 @@ public final class PendingState {
         pending.forgetUpTo(appliedIndex);
     }
 
-    /** Whether the log has the switch of formats, applied or not. */
+    /** Whether the log has the format upgrade, applied or not. */
     public boolean hasSwitch() {
         return switchIndex > 0;
     }
 
     /**
-     * A key at the tip.
+     * The pending state of one key.
      *
-     * @param state null if it is absent
-     * @param index of the newest line that touches it, deletions included; 0 if the store has that
+     * @param state null if the key is absent
+     * @param index the newest entry that changes or deletes the key; 0 if that entry is applied
      */
     record Found(KeyState state, long index) {}
 

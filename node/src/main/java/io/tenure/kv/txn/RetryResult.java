@@ -7,13 +7,13 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
 
-/** Answers a transaction that the log holds already: whether it held, always; the result of its step, if it has one only. */
+/** Rebuilds a retried transaction's result: whether it succeeded and, if it has only one step, that step's result. */
 public final class RetryResult {
     private static final long UNKNOWN_DEADLINE = -1;
 
     private RetryResult() {}
 
-    /** The first answer, as far as the request and its receipt tell it. */
+    /** Returns the original result, as far as the request and its receipt determine it. */
     public static TxnResult verdict(TransactionRequest request, Receipt receipt) {
         boolean held = receipt.kind() != Receipt.Kind.FAILED;
         boolean changed = held && receipt.kind() != Receipt.Kind.UNCHANGED;

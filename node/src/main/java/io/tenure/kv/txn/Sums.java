@@ -7,7 +7,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.OptionalLong;
 
-/** Additions to a value, of which null counts as 0. A sum is null if the value is no number, or the sum is out of range. */
+/** Adds to a numeric value, where null counts as 0. Returns null for a non-number or a sum out of range. */
 final class Sums {
     private static final int DECIMAL_PLACES = 17;
 

@@ -1,6 +1,6 @@
 package io.tenure.kv.txn;
 
-/** A transaction goes beyond a limit with the keys as they are. The message names it, for the client. */
+/** A transaction exceeds a limit, given the current values. The message names the limit for the client. */
 public final class TooLargeException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -21,7 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One transaction, played on the {@link PendingState} without changing it: what its client is told, and what the log is to say. */
+/** Computes a transaction's result and the changes to log, without modifying the {@link PendingState}. */
 public final class TransactionEvaluator {
 
     /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
@@ -72,7 +72,9 @@ public final class TransactionEvaluator {
 
     private KeyState found;
 
-    /** Prepares to evaluate a well-formed request by a tip that has caught up; its deadlines count from {@code nowMillis} of cluster time. */
+    /**
+     * The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}.
+     */
     public TransactionEvaluator(
             TransactionRequest request, PendingState pendingState, int valueBytesMax, long nowMillis) {
         this.nowMillis = nowMillis;
@@ -105,7 +107,7 @@ public final class TransactionEvaluator {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }
 
-    /** The newest line that the verdict depends on; 0 if all of them are applied. */
+    /** The newest log entry that the result depends on; 0 if all of them are applied. */
     public long restsOnIndex() {
         return restsOnIndex;
     }

@@ -15,14 +15,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
-/** What a stretch of committed entries does to keys, parsed once for all watchers. */
+/** The key changes of a range of committed entries, parsed once for all watchers. */
 final class ChangeWindow {
     /** Of an answer, unless one entry alone has more. */
     private static final int ANSWER_BYTES_MAX = 256 << 10;
 
     private static final int OVERHEAD_BYTES = 100;
 
-    /** A key is set, or deleted. */
     private static final class KeyChange {
         private final long index;
         private final byte[] key;
@@ -141,7 +140,7 @@ final class ChangeWindow {
         return reply.build();
     }
 
-    /** From a place to the next one, itself included, whose key may be in the span. */
+    /** Maps a position to the first one, at or after it, whose key may be in the range. */
     private IntUnaryOperator nextNear(KeyInterval span) {
         int length = span.prefixLength();
         return from -> prefixes.next(span.start(), length, from, changes.size());

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Polls that have seen all there is, by the prefix that the keys of their span share. So a change costs a lookup for each length of
- * prefix that is watched, and a comparison for each poll whose prefix it has.
+ * The polls that are caught up, indexed by the common prefix of their key range. A change costs one lookup for each
+ * watched prefix length, and one comparison for each poll whose prefix matches.
  */
 final class IdlePolls {
     private final TreeMap<Integer, Map<ByteBuffer, Set<Poll>>> byLength = new TreeMap<>();
@@ -55,7 +55,7 @@ final class IdlePolls {
         return byLength.size();
     }
 
-    /** Those whose span may have the key, in a list of their own. */
+    /** Returns a new list of the polls whose range may contain the key. */
     List<Poll> near(byte[] key) {
         List<Poll> found = new ArrayList<>();
         byLength.forEach((length, byPrefix) -> {

@@ -4,7 +4,7 @@ import io.tenure.model.KeyInterval;
 import io.tenure.protocol.proto.WatchRequest;
 import java.util.concurrent.TimeUnit;
 
-/** One request for changes, until it is answered. */
+/** One pending long-poll request for changes. */
 final class Poll {
     private static final int OVERHEAD_BYTES = 512;
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * For a list of keys that grows, the hashes of their prefixes, by the lengths that are asked for. Every watcher looks through all changes since
- * it asked last; if that meant comparing keys, a thousand who are late once would take so long that they never caught up.
+ * Caches prefix hashes of a growing list of keys, for the requested prefix lengths. Each watcher searches all changes
+ * since its last poll. If that compared keys, a thousand watchers that fell behind once would never catch up.
  */
 final class PrefixHashes {
     /** Each takes four bytes a key. Prefixes of further lengths are looked for in all keys. */

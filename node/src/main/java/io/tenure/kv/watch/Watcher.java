@@ -2,7 +2,7 @@ package io.tenure.kv.watch;
 
 import io.tenure.protocol.proto.WatchReply;
 
-/** Who has asked for changes; is answered once. */
+/** The client of one poll for changes. It gets exactly one response. */
 public interface Watcher {
     /** Whether it has read what it was sent before; else its changes wait in the log. */
     boolean hasRoom();

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Answers requests for changes. Recent ones come from memory, older ones from the log files, one read serving all that stand within it.
- * A poll is in one of four places: to be searched for, behind what memory has, held back as its watcher does not read, or idle.
- * Each answer says up to where all is told, so no mark of progress can overtake a change. Confined to the network thread.
+ * Serves watch requests: recent changes from memory, and older ones from the log files, where one read serves all polls
+ * in its range. A poll is ready to search, waiting for the files, held back by a slow reader, or idle. Each response
+ * states the index that it covers, so progress never overtakes a change. Confined to the network thread.
  */
 public final class Watches {
 
@@ -112,7 +112,6 @@ public final class Watches {
         return true;
     }
 
-    /** Requests that wait. */
     public int size() {
         return all.size();
     }
