@@ -6,18 +6,17 @@ import io.tenure.raft.Output;
 import java.util.List;
 
 /**
- * What the raft agent hands the applier in one turn; done in this order: an installed snapshot, entries, a snapshot to begin,
- * then writes to answer, then reads.
+ * The work that the Raft agent passes to the applier in one turn. The applier handles it in this order: an installed
+ * snapshot, entries, a new snapshot, responses to writes, and reads.
  *
- * @param term term of the node at that moment
- * @param leaderId leader of that term as far as known
- * @param leader whether this node led when they were committed (dump.txt tells the two apart)
- * @param firstIndex index of the first of {@code entries}
- * @param install last entry of a snapshot that has taken the place of all before, or null
- * @param snapshot a snapshot to begin after {@code entries}, or null
- * @param writes tickets to answer; their entries are among these or earlier ones
+ * @param leaderId the leader of {@code term}, if known
+ * @param leader whether this node led when the entries were committed, which dump.txt distinguishes
+ * @param firstIndex the index of the first of {@code entries}
+ * @param install the last entry of a snapshot that replaces all earlier state, or null
+ * @param snapshot a snapshot to start after {@code entries}, or null
+ * @param writes the writes to acknowledge; their entries are in this batch or an earlier one
  * @param verdicts the same for transactions
- * @param reads reads to answer from the state after {@code entries}
+ * @param reads the reads to serve from the state after {@code entries}
  */
 public record ApplyBatch(
         long term,
@@ -30,6 +29,6 @@ public record ApplyBatch(
         List<Output.Ready> writes,
         List<Response> verdicts,
         List<Read> reads) {
-    /** A read that ReadIndex has confirmed; {@code index} is applied by the time it is answered. */
+    /** A read that ReadIndex has confirmed. It is served once {@code index} is applied. */
     public record Read(long ticket, Query query, long index) {}
 }

@@ -8,8 +8,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * Gets at the array behind a byte string that has just been read from the wire, so that it need not be copied once more.
- * Nobody else holds such a string, and nobody writes to its array.
+ * Exposes the array behind a byte string that was just read from the wire, to avoid a copy. This is safe because the
+ * string is not shared and its array is never modified.
  */
 public final class ByteStrings extends ByteOutput {
     private byte[] array;

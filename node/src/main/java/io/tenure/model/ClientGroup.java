@@ -3,11 +3,9 @@ package io.tenure.model;
 import java.util.SortedMap;
 
 /**
- * Clients that are nearest to the same member.
+ * The clients whose nearest member is {@code nearest}.
  *
- * @param nearest id of that member
- * @param reads that they made of late, at the leader; older ones count for less
- * @param writes the same of writes
- * @param roundTripNanos from them to the members, on average, as far as they have told
+ * @param reads their recent reads at the leader; older ones weigh less, as for {@code writes}
+ * @param roundTripNanos their mean round trip to each member, as far as they have reported it
  */
 public record ClientGroup(int nearest, double reads, double writes, SortedMap<Integer, Long> roundTripNanos) {}

@@ -1,10 +1,10 @@
 package io.tenure.model;
 
 /**
- * What the core knows of the way of one write, the oldest of those that were committed together. Times are on the node's clock.
+ * The timing of the oldest write in one commit, on this node's clock.
  *
- * @param ownForceNanos from its appending until the leader's own disk had it; {@link #NOT_FORCED} if followers were quicker
- * @param closedBy the member whose disk completed its majority
+ * @param ownForceNanos the time from the append to the leader's fsync; {@link #NOT_FORCED} if followers were faster
+ * @param closedBy the member whose fsync completed the majority
  */
 public record CommitTimes(
         long ticket, long index, long appendedAtNanos, long ownForceNanos, long committedAtNanos, int closedBy) {

@@ -3,13 +3,12 @@ package io.tenure.model;
 import io.tenure.raft.DiskRoom;
 
 /**
- * How much room a node's disk had when last looked at.
+ * The free space on a node's disk, as measured at {@code lookedNanos} on the node's clock.
  *
- * @param folder which the node writes to
- * @param lookedNanos when, on the node's clock
- * @param usableBytes what is left; 0 if the disk has refused a write for lack of room
- * @param reserveBytes what is kept for term, vote and leases; with less than that left, no writes are taken
- * @param wayOutBytes what is kept besides for deletions, and for the snapshot that frees the log
+ * @param folder the data directory
+ * @param usableBytes the free space; 0 if a write has failed because the disk is full
+ * @param reserveBytes the space reserved for term, vote and leases; with less free, writes are refused
+ * @param wayOutBytes the further space reserved for deletions, and for the snapshot that frees the log
  */
 public record DiskSpace(String folder, long lookedNanos, long usableBytes, long reserveBytes, long wayOutBytes) {
     /** Before the first look. */
@@ -20,7 +19,6 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
     /** Equal disks differ by less: by the log since their last snapshots, and by {@code dump.txt}. */
     private static final int TIGHT_TIMES = 3;
 
-    /** Whether the disk counts as full. */
     public boolean isFull() {
         return usableBytes < reserveBytes;
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * How committed entries come to the watches: from the applier while somebody watches, and from the log stage when they are asked for.
- * Nobody waits for the watches: what they don't take in time is dropped, and read from the files later. Any thread.
+ * Delivers committed entries to watches: from the applier while there are watchers, and from the log stage on request.
+ * Producers never wait; entries that are not taken in time are dropped and later read from the files. Thread-safe.
  */
 public final class HistoryFeed {
     /** What {@link #takeQuestion} returns if nothing is asked. */
@@ -18,7 +18,7 @@ public final class HistoryFeed {
     /** Of the files at a time; writes wait meanwhile. */
     public static final int READ_BYTES = 128 << 10;
 
-    /** Committed entries that follow one another, or none. */
+    /** Consecutive committed entries, possibly none. */
     public record Entries(long firstIndex, List<Entry> entries) {
         private long bytes() {
             long bytes = 0;

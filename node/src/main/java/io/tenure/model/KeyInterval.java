@@ -2,7 +2,7 @@ package io.tenure.model;
 
 import java.util.Arrays;
 
-/** Keys from a start up to, but without, an end, in the order of unsigned bytes. Nobody writes to its arrays. */
+/** A half-open key range in unsigned byte order. Its arrays must not be modified. */
 public final class KeyInterval {
     private final byte[] start;
     private final byte[] end;

@@ -7,13 +7,12 @@ import io.tenure.raft.Timing;
 import io.tenure.raft.lease.Lease;
 
 /**
- * How a node sees itself, published by the raft agent.
+ * A node's status, as the Raft agent publishes it.
  *
- * @param leader node id, or {@link Reply#NO_LEADER}
- * @param leaseEndNanos end of the lease on this node's clock; meaningless unless {@code leased}
- * @param disk room on this node's disk
- * @param memory what keys and values take, and where there is room for least more
- * @param timing heartbeat, lease and election timeout as they are now; null before that is known
+ * @param leader a node ID, or {@link Reply#NO_LEADER}
+ * @param leaseEndNanos the end of the lease on this node's clock; valid only if {@code leased}
+ * @param memory the memory that keys and values use, and the member with the least capacity left
+ * @param timing the current heartbeat, lease and election timeout; null until they are known
  */
 public record NodeStatus(
         Role role,

@@ -3,7 +3,7 @@ package io.tenure.model;
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Wakeable;
 
-/** Cluster time on its way from the raft agent to the log stage: once in each of its seconds, and at once if it has gone back or is of another term. */
+/** Passes cluster time to the log stage to persist: once a second, or at once on a rewind or a new term. */
 public final class PendingClusterTime {
     private static final long EVERY_MILLIS = 1000;
 

@@ -3,22 +3,20 @@ package io.tenure.model;
 import java.util.List;
 
 /**
- * What each member would be like as leader, as the present one sees it.
+ * The current leader's forecast of how each member would perform as leader.
  *
- * @param outlooks of all members, by id
- * @param reads that this rests on; with no writes either, as if there were as many clients at each member
+ * @param outlooks one for each member, ordered by ID
+ * @param reads the reads behind the forecast; with no reads or writes, clients are assumed to be spread evenly
  */
 public record Placement(List<Outlook> outlooks, long reads, long writes) {
     /**
-     * One member in the leader's place.
+     * The forecast for one member as leader. {@code region} and {@code waits} are null if they are unknown.
      *
-     * @param region null if it is not known
-     * @param rank how much it is wanted by the settings: the more, the larger
+     * @param rank how strongly the settings prefer the member; higher is better
      * @param isFit whether it could take over now
-     * @param waits null if not known
      */
     public record Outlook(int node, String region, int rank, boolean isFit, Waits waits) {}
 
-    /** What clients would wait for distance alone: on average, and 99 of 100 requests at most. */
+    /** The mean and p99 latency that network distance alone would cause for clients. */
     public record Waits(long readMeanNanos, long readP99Nanos, long writeMeanNanos, long writeP99Nanos) {}
 }

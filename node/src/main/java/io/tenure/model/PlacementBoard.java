@@ -4,13 +4,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What network and core tell each other about where leadership belongs.
+ * The data about leader placement that the network thread and the Raft agent share.
  *
- * @param clients from the network: where the clients are that this node has served as leader
- * @param placement from the core; null while this node does not lead
+ * @param clients from the network thread: where this leader's clients are
+ * @param placement from the Raft agent; null while this node is not the leader
  */
 public record PlacementBoard(AtomicReference<List<ClientGroup>> clients, AtomicReference<Placement> placement) {
-    /** Nothing is told yet. */
     public PlacementBoard() {
         this(new AtomicReference<>(List.of()), new AtomicReference<>());
     }

@@ -2,7 +2,7 @@ package io.tenure.model;
 
 import java.util.List;
 
-/** What the applier is to read between two batches, and so from one state. */
+/** A read that the applier runs between two batches, so that it sees one consistent state. */
 public sealed interface Query {
     /** What a key takes of memory beside its bytes. */
     int BESIDE_KEY_BYTES = 24;
@@ -10,7 +10,7 @@ public sealed interface Query {
     /** What it takes of memory while it waits. */
     long bytes();
 
-    /** These keys. */
+    /** A read of specific keys. */
     record Keys(List<byte[]> keys) implements Query {
         @Override
         public long bytes() {

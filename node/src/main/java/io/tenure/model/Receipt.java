@@ -1,9 +1,9 @@
 package io.tenure.model;
 
 /**
- * What every node keeps of a transaction, from its line and tag alone, to answer a resend.
+ * A transaction's summary for responding to retries. Every node derives it from the log entry and its session tag.
  *
- * @param amount as {@code kind} says, else 0
+ * @param amount the number or length that {@code kind} describes; otherwise 0
  */
 public record Receipt(Kind kind, long amount) {
     /** All that is known of a plain SET, too. */

@@ -2,12 +2,11 @@ package io.tenure.model;
 
 import java.util.Arrays;
 
-/** A fixed number of {@link Receipt}s without an object for each; all {@link Receipt#CHANGED} at first. One thread at a time. */
+/** A compact array of {@link Receipt}s, all {@link Receipt#CHANGED} at first. Not thread-safe. */
 public final class Receipts {
     private final Receipt.Kind[] kinds;
     private final long[] amounts;
 
-    /** Makes so many. */
     public Receipts(int count) {
         this(new Receipt.Kind[count], new long[count]);
         Arrays.fill(kinds, Receipt.Kind.CHANGED);

@@ -4,11 +4,11 @@ import io.tenure.raft.Outcome;
 import java.util.List;
 
 /**
- * Answer to a ticket, on its way to the network thread.
+ * The response to one request, queued for the network thread.
  *
- * @param index of a write: its log index; of a read: an index that the answer reflects; of a session: its birth index
- * @param session the session issued, if one was asked for
- * @param found of a read: each key as {@link StoreReader#find} has it; else null
+ * @param index a write's log index, an index that a read reflects, or the commit index at which a session was issued
+ * @param session the new session, if one was requested
+ * @param found for a read, each key as {@link StoreReader#find} returns it; otherwise null
  */
 public record Reply(long ticket, Outcome outcome, long term, int leader, long index, long session, List<byte[]> found)
         implements Response {

@@ -6,14 +6,14 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
- * What a snapshot holds of one client session.
+ * One client session as a snapshot stores it.
  *
  * @param forgottenUpTo an older window of the session may have been evicted, with entries up to this index; 0 if not
- * @param highest largest request number seen
- * @param lastIndex largest log index of the session
- * @param indexes log index of the requests {@code highest}, {@code highest - 1}, ...; 0 for one that was never appended; nobody can tell of
- *     those further down, whatever window the reader has. Older nodes left zeros at the end out
- * @param receipts one for each index; none if all are {@link Receipt#CHANGED}
+ * @param highest the largest request number seen
+ * @param lastIndex the session's largest log index
+ * @param indexes the log indexes of requests {@code highest}, {@code highest - 1} and so on, or 0 if never appended;
+ *     lower numbers are unknown, whatever the reader's window size. Older versions omitted trailing zeros.
+ * @param receipts one for each index; empty if all are {@link Receipt#CHANGED}
  */
 public record SessionRecord(
         long id, long forgottenUpTo, long highest, long lastIndex, List<Long> indexes, List<Receipt> receipts) {

@@ -3,14 +3,14 @@ package io.tenure.model;
 import io.tenure.raft.EntryId;
 
 /**
- * What stands at the beginning of a snapshot.
+ * The header of a snapshot.
  *
- * @param last position of the last entry that it includes
- * @param leasePromisedMillisMax longest lease that the node which wrote it may have owed then
- * @param evictedUpTo mark of evicted sessions, at most {@code last.index()}
- * @param tagsLostUpTo mark of lost tags, at most {@code last.index()}
- * @param switchIndex where the log has its switch of formats; 0 if it has none up to {@code last}
- * @param timeMillis cluster time, or less
+ * @param last the last entry that the snapshot includes
+ * @param leasePromisedMillisMax the longest lease that the writing node may have promised at the time
+ * @param evictedUpTo the index up to which sessions were evicted, at most {@code last.index()}
+ * @param tagsLostUpTo the index up to which session tags were lost, at most {@code last.index()}
+ * @param switchIndex the index of the format upgrade; 0 if there is none up to {@code last}
+ * @param timeMillis a lower bound of the cluster time
  */
 public record SnapshotHeader(
         EntryId last,
@@ -19,12 +19,12 @@ public record SnapshotHeader(
         long tagsLostUpTo,
         long switchIndex,
         long timeMillis) {
-    /** Before the switch of formats. */
+    /** A header from before the format upgrade. */
     public SnapshotHeader(EntryId last, long leasePromisedMillisMax, long evictedUpTo, long tagsLostUpTo) {
         this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, 0, 0);
     }
 
-    /** The same with the switch there. */
+    /** Returns a copy with the format upgrade at this index. */
     public SnapshotHeader withSwitchAt(long index) {
         return new SnapshotHeader(
                 last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, index, index == 0 ? 0 : timeMillis);

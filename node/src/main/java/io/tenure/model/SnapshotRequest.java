@@ -2,5 +2,5 @@ package io.tenure.model;
 
 import java.util.List;
 
-/** Asks the applier to begin a snapshot of the state after a batch, with what the log knows of sessions there. */
+/** Asks the applier to start a snapshot after a batch. It carries the sessions as of that index. */
 public record SnapshotRequest(SnapshotHeader header, List<SessionRecord> sessions) {}

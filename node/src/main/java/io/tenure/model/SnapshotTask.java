@@ -3,16 +3,12 @@ package io.tenure.model;
 import io.tenure.raft.EntryId;
 import java.util.List;
 
-/** What the applier has the snapshot stage do. */
+/** A task that the applier gives to the snapshot stage. */
 public sealed interface SnapshotTask {
-    /**
-     * Write a snapshot.
-     *
-     * @param values the state at {@code header.last()}, whatever is applied meanwhile
-     */
+    /** Writes a snapshot. {@code values} stays at {@code header.last()} while later entries are applied. */
     record Write(SnapshotHeader header, List<SessionRecord> sessions, SnapshotValues values) implements SnapshotTask {}
 
-    /** Say that the snapshot that ends at {@code last} was given up: the state at that entry is gone. */
+    /** Reports that the snapshot at {@code last} was abandoned, because the state at that entry is gone. */
     record Decline(EntryId last) implements SnapshotTask {}
 
     /** Load the installed snapshot, which ends at {@code last} or later; the applier waits for it. */

@@ -1,6 +1,6 @@
 package io.tenure.model;
 
-/** Keys and values as they were at one index, in the order of keys. Confined to the thread that reads them. */
+/** Iterates in key order over the keys and values as of one index. Confined to the thread that reads them. */
 public interface SnapshotValues extends AutoCloseable {
     /**
      * Does a step of what must be done before the first key; whether there is more of it. What is left of it, {@link #next}

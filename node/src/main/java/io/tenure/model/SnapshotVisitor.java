@@ -1,8 +1,8 @@
 package io.tenure.model;
 
 /**
- * Sees what a snapshot holds: {@link #begin}, then every session, the least recently used first, then every value in the
- * order of keys.
+ * Receives the contents of a snapshot: {@link #begin}, then the sessions, least recently used first, then the values in
+ * key order.
  */
 public interface SnapshotVisitor {
     /** What the snapshot is of. */
@@ -11,7 +11,6 @@ public interface SnapshotVisitor {
     /** How many values a large snapshot claims to have, before the first; not verified yet. */
     default void expect(long values) {}
 
-    /** One session. */
     void session(SessionRecord session);
 
     /** One key and its value, in an array of their own as {@code io.tenure.storage.entry.KeyValue} says. */

@@ -1,6 +1,6 @@
 package io.tenure.model;
 
-/** What the read path may see of the store. Any thread. */
+/** The read-only view of the store. Any thread may use it. */
 public interface StoreReader {
     /** All entries up to here are visible to {@link #find}. */
     long appliedIndex();
@@ -38,7 +38,7 @@ public interface StoreReader {
         return applied < leastIndex ? null : new Found(find(key), applied, reflectedIndex());
     }
 
-    /** What was read. */
+    /** The result of reading one key. */
     final class Found {
         private final byte[] keyValue;
         private final long appliedIndex;

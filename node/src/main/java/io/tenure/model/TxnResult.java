@@ -3,9 +3,9 @@ package io.tenure.model;
 import java.util.List;
 
 /**
- * What a leader has found of a transaction; {@code TransactionReply} in {@code client.proto} explains the components.
+ * The result of evaluating a transaction. {@code TransactionReply} in {@code client.proto} explains the components.
  *
- * @param failedKey null if it held, or that is forgotten
+ * @param failedKey null if the conditions succeeded, or if the key is no longer known
  */
 public record TxnResult(
         boolean held,
@@ -16,11 +16,7 @@ public record TxnResult(
         VersionedValue failedKey,
         List<Step> steps,
         long timeMillis) {
-    /**
-     * What came of a step.
-     *
-     * @param previous null if it was not asked for
-     */
+    /** The result of one step. {@code previous} is null unless it was requested. */
     public record Step(
             boolean skipped,
             boolean changed,

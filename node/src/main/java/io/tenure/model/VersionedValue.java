@@ -3,11 +3,11 @@ package io.tenure.model;
 import java.nio.ByteBuffer;
 
 /**
- * A key at one moment, for an answer.
+ * A key's value and metadata at one moment, for a response.
  *
- * @param value null if the key is absent; nobody moves or changes it
- * @param revision 0 if it is absent
- * @param deadlineMillis in cluster time; 0 if there is none
+ * @param value null if the key is absent; neither its position nor its contents may be changed
+ * @param revision 0 if the key is absent
+ * @param deadlineMillis the expiry time in cluster time; 0 if there is none
  */
 public record VersionedValue(ByteBuffer value, long revision, long deadlineMillis) {
     /** Of a key that is not there. */

@@ -3,11 +3,5 @@ package io.tenure.model;
 import io.tenure.raft.Output;
 import java.util.List;
 
-/**
- * Writes that took effect together.
- *
- * @param term term of the node that tells
- * @param leader leader of that term as far as known
- * @param writes their tickets, and where they stand in the log
- */
+/** Writes that took effect together, with their tickets and log indexes, and this node's term and leader. */
 public record WritesDone(long term, int leader, List<Output.Ready> writes) implements Response {}

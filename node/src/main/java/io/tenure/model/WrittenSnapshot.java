@@ -2,9 +2,5 @@ package io.tenure.model;
 
 import io.tenure.raft.EntryId;
 
-/**
- * The snapshot stage has written a snapshot, which the journal may adopt, or has given one up.
- *
- * @param bytes its size; 0 if it was given up
- */
+/** Reports a snapshot that the journal may now adopt. {@code bytes} is its size, or 0 if it was abandoned. */
 public record WrittenSnapshot(EntryId last, long bytes) {}
