@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The first election of a cluster. To a node with an empty log any other empty one is as good a leader as a member with data that
- * is not up yet, and a majority of them would answer "absent" for what that member holds. So such a node stands only once it has heard
- * of every other voter that it holds nothing: by a vote or pre-vote for an empty log, or by a request for one; or once the operator has
- * said so of a silent one. A voter that has forgotten what it held and rejoins asks likewise: what it knew to be committed, another one
- * holds as well, and that one says neither. Whoever has an entry needs none of this: there has been a leader before. Confined to the
- * core's thread.
+ * Guards a cluster's first election. A majority of empty nodes could elect a leader and hide the data of a member that
+ * has not started yet. So a node with an empty log campaigns only once every other voter has shown an empty log, by
+ * granting or requesting a vote or pre-vote for one, or the operator has declared that voter empty.
+ *
+ * <p>A rejoining voter requests votes like an empty one. That is safe: another voter also has whatever it knew to be
+ * committed, and that voter never shows an empty log. A node with an entry needs no check, because there has been a
+ * leader before. Confined to the core's thread.
  */
 final class Bootstrap {
     private final RaftLog log;
