@@ -26,8 +26,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What clients ask, as it comes out of their ring: writes are looked up in the session table, encoded once and proposed
- * together; reads and new sessions wait for the core. Confined to the raft agent's thread.
+ * Handles the requests from the {@link ClientRing}. Writes are checked against the session table, encoded once and
+ * proposed in batches. Reads and new sessions wait for the Raft core. Confined to the Raft agent's thread.
  */
 final class ClientRequests implements ClientRing.Handler {
     /** Of the keys of all reads that wait; beyond it clients are told BUSY. */

@@ -28,11 +28,11 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Has transactions judged, proposes their effects, and keeps each verdict until the core lets it go. The first one of a cluster brings on the
- * switch of formats. Confined to the raft agent's thread.
+ * Evaluates transactions, proposes their effects, and keeps each result until the Raft core allows the response. A
+ * cluster's first transaction triggers the format upgrade. Confined to the Raft agent's thread.
  */
 final class ClientTransactions {
-    /** Of verdicts that wait; beyond it clients are told BUSY. */
+    /** The size limit for results that wait; beyond it, clients get BUSY. */
     private static final long WAITING_BYTES_MAX = 8 << 20;
 
     private static final long STEP_BYTES = 64;
@@ -47,7 +47,7 @@ final class ClientTransactions {
     private final Consumer<Response> answers;
     private final Long2ObjectHashMap<TxnResult> verdicts = new Long2ObjectHashMap<>();
 
-    /** Those who are told to come again once the switch is applied. */
+    /** The requests that are asked to retry once the format upgrade is applied. */
     private final LongHashSet switchTickets = new LongHashSet();
 
     private long waitingBytes;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Times what a leader appends in each turn until it is committed, for the flight recorder. Costs a few stores a turn, however many
- * writes that has. Confined to the raft agent's thread.
+ * Times the entries of each leader turn from append to commit, for the flight recorder. It costs a few memory stores
+ * per turn, however many writes the turn has. Confined to the Raft agent's thread.
  */
 final class CommitTimer {
     /** With more under way, later turns are taken for the last one that had room. */

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Has a leader delete the keys whose deadline has come, while it holds its lease. The store names them, the tip of the log decides: a
- * key may have been renewed by a line that is not applied yet. Confined to the raft agent's thread.
+ * Deletes expired keys while this node leads with a lease. The store supplies the candidates and the pending state
+ * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  */
 final class Expiry {
     /** 50,000 keys a second, in lines so short that writes of clients hardly wait behind them. */
@@ -81,7 +81,7 @@ final class Expiry {
         return Math.max(turnNanos + leftNanos, sweptNanos + SWEEP_PAUSE_NANOS);
     }
 
-    /** Deletes the next keys if that is due; {@code tip} is asked for only then. */
+    /** Deletes the next expired keys if that is due. The pending state is requested only then. */
     void sweep(Supplier<PendingState> tip) {
         if (!hasDeadlines || dueNanos() > turnNanos) {
             return;

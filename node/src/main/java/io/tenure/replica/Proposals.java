@@ -17,8 +17,9 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Writes that are encoded, once, and wait to be proposed together; and whether the members have room for one more. Until then neither the
- * session table nor the tip of the log knows them, and the core may still refuse them. Confined to the raft agent's thread.
+ * Collects encoded writes to propose as one batch, and checks that the members have capacity for more. Until they are
+ * proposed, the session table and the pending state do not see them, and the core may still refuse them. Confined to
+ * the Raft agent's thread.
  */
 final class Proposals {
     /** Bytes of lines encoded before they are proposed, and may be refused as BUSY. */
@@ -117,7 +118,7 @@ final class Proposals {
         }
     }
 
-    /** Before a key is looked up at the tip of the log. */
+    /** Call it before a key is looked up in the pending state. */
     void proposeIfChanging(long keyHash) {
         if (hasOtherKeys || keyHashes.contains(keyHash)) {
             propose();

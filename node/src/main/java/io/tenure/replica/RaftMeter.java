@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What is counted of the core, by looking at what goes in and comes out. The raft agent's thread counts, without allocating but for a {@link CommitTimer}; any may
- * read, and sees counts that are a moment old.
+ * Collects metrics of the Raft core from its inputs and outputs. The Raft agent's thread updates them, and allocates
+ * only in the {@link CommitTimer}. Other threads may read slightly old values.
  */
 public final class RaftMeter {
-    /** Why a leader was left without its lease. */
+    /** Why a leader lost its lease. */
     public enum Gap {
         /** No majority renewed it in time. */
         EXPIRED,

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all of the node's files again and again, a small piece a turn and no faster than a limit, so that the log's forces
- * don't wait behind it. Damage leaves {@link #doWork} as {@link io.tenure.storage.format.CorruptionException}; the node must not go on
- * with these files then.
+ * Verifies the node's files periodically, in small rate-limited steps so that log fsyncs are not delayed. On
+ * corruption, {@link #doWork} throws {@link io.tenure.storage.format.CorruptionException}, and the node must stop using
+ * the files.
  */
 final class ScrubStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScrubStage.class);

@@ -5,12 +5,13 @@ import io.tenure.raft.EntryId;
 import java.util.List;
 
 /**
- * When the next snapshot of this node's own is due: after so much log was committed since the last one, and no less than the
- * last one's size, so that writing snapshots costs no more than writing the log. The first one, and the first after another
- * node's was installed, is put off by a share of that which no other member has: all have the same log, and would write at
- * once, when no majority was left that is free of it. One at a time, whatever happens: until the log
- * stage has said what became of the one that was ordered, {@code snapshot.tmp} is its file, and a second one would be written over
- * it. Confined to the raft agent's thread.
+ * Decides when this node takes its next snapshot: after a set amount of committed log, but at least the last snapshot's
+ * size, so that snapshots cost no more than the log. The very first one, and the first after an installed snapshot, is
+ * delayed by a share that differs per member. Otherwise all members would write at once, and no majority would be
+ * unaffected.
+ *
+ * <p>Only one snapshot is in progress at a time, because it owns {@code snapshot.tmp} until the log stage reports the
+ * outcome. Confined to the Raft agent's thread.
  */
 final class SnapshotSchedule {
     /** Of the data: so much is worth a snapshot on a disk that is scarce. */

@@ -22,9 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes snapshots off every other thread, a piece a turn and no faster than a limit, so that the log's forces don't wait
- * behind it; it rests for as long as it works, so as to take half a processor at most. And loads an installed one, while the
- * applier waits.
+ * Writes snapshots in the background, and loads installed ones while the applier waits. Writing is rate-limited so that
+ * log fsyncs are not delayed, and pauses for as long as it works, so that it uses at most half a CPU.
  */
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
@@ -98,7 +97,7 @@ final class SnapshotStage implements Stage {
     @Override
     public int doWork() {
         if (loading == null && tasks.drain(this::take, 1) > 0) {
-            return 1; // There may be another one, for which the bell rang already.
+            return 1; // There may be another one, whose wake-up was already used.
         }
         try {
             if (loading != null) {

@@ -5,11 +5,7 @@ import io.tenure.storage.entry.Format;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * What this node's settings and the other members allow of transactions.
- *
- * @param members ids of all, {@code self} among them
- */
+/** The transaction limits and formats that the members allow. {@code members} includes {@code self}. */
 record TransactionRules(int valueBytesMax, int self, List<Integer> members, MemberFormats formats) {
     /** Why the log may not switch to the latest format, for a client; null if it may. */
     String objectionToSwitch() {

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many statements on entries and requests {@code dump.txt} takes in a second, and what is to be said of the others.
- * Nothing here waits or allocates: under load nearly every entry comes by, a batch at a time. Any thread.
+ * Limits the statements per second about entries and requests in {@code dump.txt}, and summarizes the dropped ones.
+ * Under load nearly every entry passes through here, so it never blocks or allocates. Thread-safe.
  */
 final class DumpBudget {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code dump.txt} and the older files beside it: {@code dump.1.txt} is the newest of those. Never forced: it is told to
- * people, nothing is recovered from it. After an error the same bytes can be appended again, and stand there once.
+ * Appends to {@code dump.txt} and rotates it; {@code dump.1.txt} is the newest old file. It is never synced, because
+ * nothing is recovered from it. An append that failed can be retried without duplicating lines.
  */
 final class DumpFile implements AutoCloseable {
     private static final String NAME = "dump.txt";

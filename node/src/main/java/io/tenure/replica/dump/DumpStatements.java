@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The statements of {@code dump.txt}. Scripts look for them word for word. Three end without a period: heartbeat, new
- * leader, and a follower's commit.
+ * Formats the statements of {@code dump.txt}, which scripts match word for word. Three of them end without a period:
+ * heartbeat, new leader, and a follower's commit.
  */
 public final class DumpStatements {
     /** Longest operation that is told in full, in bytes; of a longer one the beginning is told, then {@code ...}. */

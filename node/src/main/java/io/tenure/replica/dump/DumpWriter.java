@@ -26,16 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes {@code dump.txt} off the consensus path. Whoever has something to tell puts the line into a ring and goes on; this
- * stage takes the lines out and writes them within {@value #LINGER_MILLIS} ms, many at once. It rests while nothing happens.
+ * Writes {@code dump.txt} off the consensus path. Producers put lines into one ring buffer, which keeps their order,
+ * and never wait. This stage writes them in batches within {@value #LINGER_MILLIS} ms, and sleeps when there are none.
  *
- * <p>Half of the ring is kept for elections, votes, leases and step-downs, so that these are not dropped, and one ring keeps
- * all statements in their order. Statements on entries, requests and messages are many under load: each second takes so many
- * and no more, and is followed by one line on the others. That such a statement is one too many is known before anything is
- * made of it.
+ * <p>Half of the buffer is reserved for elections, votes, leases and step-downs, so that they are not dropped.
+ * Statements about entries, requests and messages are limited per second, and one line summarizes the rest. The limit
+ * is checked before a statement is formatted.
  *
- * <p>A disk that refuses, or is full but for its reserve, is logged once and tried again each second; the node goes on, and
- * what the ring can't hold meanwhile is left out and counted.
+ * <p>If a write fails, or only the disk's reserve is left, that is logged once and the write is retried every second.
+ * The node keeps running, and statements that do not fit the buffer are dropped and counted.
  */
 public final class DumpWriter implements NodeListener, Stage {
     /** Longest time that a statement waits to be written, as long as the disk keeps up. */
@@ -87,11 +86,11 @@ public final class DumpWriter implements NodeListener, Stage {
     private long reportAtNanos = NEVER;
 
     /**
-     * Makes the stage. The file is made with its first line.
+     * Creates the stage. The file is created with its first line.
      *
-     * @param folder the node's folder, which exists by the stage's first turn
-     * @param reserveBytes with less room on the disk nothing is written
-     * @param doorbell gives this stage a turn
+     * @param folder the data directory, which must exist by the stage's first turn
+     * @param reserveBytes with less free disk space, nothing is written
+     * @param doorbell wakes this stage
      */
     public DumpWriter(
             Disk disk,

@@ -4,7 +4,7 @@ import io.tenure.gateway.RequestListener;
 import io.tenure.kv.store.Applier;
 import io.tenure.raft.Event;
 
-/** What {@code dump.txt} is told of. Each method may come on a thread of its own; none may wait. */
+/** Receives the events for {@code dump.txt}. Each method may be called on a different thread; none may block. */
 public interface NodeListener extends Applier.AppliedListener, RequestListener {
     /** Something the core did; on the raft agent's thread. */
     void event(Event event);

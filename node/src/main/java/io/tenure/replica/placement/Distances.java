@@ -4,11 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/**
- * Round trips between members.
- *
- * @param nanos from, to
- */
+/** The round-trip times between members, indexed by source and then by destination. */
 record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
     static final long UNKNOWN = -1;
 

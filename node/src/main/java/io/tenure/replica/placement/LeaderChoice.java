@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether another member should lead, and which. It must have been better, and well, for a while without interruption; that while
- * begins anew with each leader, so no two moves are closer than that. It doubles each time that a move to the member fails, or that the
- * member leads for a short time only: who comes and goes is left alone. Time is an argument; nothing here knows of Raft.
+ * Decides whether another member should lead, and which. A candidate must be better and healthy for a whole settle
+ * time, which restarts with each leader and so limits how often leadership moves. It doubles for a member whose
+ * takeover fails or who leads only briefly, so a flapping node is avoided. It has no clock and does not depend on Raft.
  */
 final class LeaderChoice {
     static final int NOBODY = -1;
@@ -25,10 +25,10 @@ final class LeaderChoice {
     private static final double FASTER_NANOS = 1_000_000;
 
     /**
-     * A member as leader.
+     * A member that might lead.
      *
      * @param isFit whether it could take over now
-     * @param waitNanos what a client would wait on average; NaN if that is not known, or does not matter
+     * @param waitNanos the mean client latency if it led; NaN if that is unknown or irrelevant
      */
     record Candidate(int node, boolean isFit, double waitNanos) {}
 

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has leadership go where it belongs: a leader looks at its followers once an election timeout, and hands over as on request of an
- * operator when {@link LeaderChoice} says so. Has no timer of its own: whoever leads or follows has a turn with every heartbeat.
- * Confined to the raft agent's thread.
+ * Moves leadership automatically. The leader checks its followers once per election timeout, and starts an ordinary
+ * transfer when {@link LeaderChoice} picks one. It needs no timer, because every heartbeat causes a turn. Confined to
+ * the Raft agent's thread.
  */
 public final class LeaderPlacement {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);

@@ -5,7 +5,7 @@ import io.tenure.raft.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells in the node's log who leads, a line for each change. Confined to the raft agent's thread. */
+/** Logs each change of leader. Confined to the Raft agent's thread. */
 final class LeadershipLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipLog.class);
 

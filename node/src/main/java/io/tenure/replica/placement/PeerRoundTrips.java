@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far the members are from each other: this node pings each of them now and then, and their answers say what they have
- * measured themselves. What was measured stays known, as a node that is gone for a while comes back to where it was. Confined to
- * the raft agent's thread.
+ * Measures the round trips between members. This node pings each peer periodically, and the responses carry the peers'
+ * own measurements. Values never expire, because a node that restarts is as far away as before. Confined to the Raft
+ * agent's thread.
  */
 final class PeerRoundTrips {
     static final long EVERY_NANOS = 2_000_000_000L;

@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What clients would wait for distance alone if a member led: a read takes the round trip to the leader, a write that and the
- * leader's to its nearest majority. Disks and queues come on top, wherever the leader is.
+ * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader; a write
+ * adds the leader's round trip to its nearest majority. Disk and queue times are the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
