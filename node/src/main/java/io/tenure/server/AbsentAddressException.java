@@ -8,8 +8,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 
 /**
- * An address to listen on that this machine does not have, or a name that does not resolve. At boot that may pass by itself, as
- * networks and name services come up when they like; so the exit code tells it from settings that stay wrong.
+ * A listen address does not exist on this machine, or its name does not resolve. At boot this may be temporary, until
+ * the network or DNS is up, so it has a different exit code than invalid settings.
  */
 public final class AbsentAddressException extends SettingsException {
     private static final long serialVersionUID = 1;

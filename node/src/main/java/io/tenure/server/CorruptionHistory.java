@@ -4,8 +4,8 @@ import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
 
 /**
- * Damage that this process has come upon, so that it does not repair the same place for ever: a disk that does not keep what it
- * is given must be replaced. Confined to one thread.
+ * Remembers the corruption that this process has found, so that it does not repair the same position forever: a disk
+ * that keeps losing data must be replaced. Confined to one thread.
  */
 final class CorruptionHistory {
     /** So many times in a row one place may be damaged. */

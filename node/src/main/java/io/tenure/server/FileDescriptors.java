@@ -10,7 +10,7 @@ import java.lang.management.OperatingSystemMXBean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sees to it that connections leave enough file descriptors for what a node can't do without: its files, and its peers. */
+/** Limits client connections so that enough file descriptors remain for the node's files and peers. */
 final class FileDescriptors {
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDescriptors.class);
 

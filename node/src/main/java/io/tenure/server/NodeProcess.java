@@ -3,9 +3,8 @@ package io.tenure.server;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 
-/** A running node, as far as {@code Main} is concerned: it waits for its end, and stops it when the operator wants that. */
+/** A running node as the command line sees it: it can be awaited and stopped. */
 public interface NodeProcess extends AutoCloseable {
-    /** Starts a node. */
     @FunctionalInterface
     interface Starter {
         /**

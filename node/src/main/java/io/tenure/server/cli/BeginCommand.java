@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code node.jar begin}: lets a new cluster elect its first leader though some member has never been there. */
+/** {@code tenure begin}: lets a new cluster elect its first leader although a member has never started. */
 @Command(
         name = "begin",
         description = {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code node.jar rejoin}: has a stopped node come back as a member that holds nothing, and votes only once it has caught up. */
+/** {@code tenure rejoin}: makes a stopped node come back empty. It votes only once it has caught up. */
 @Command(
         name = "rejoin",
         description = {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code node.jar verify}: reads all that a stopped node has on disk, reports, changes nothing. */
+/** {@code tenure verify}: checks all files of a stopped node and reports the result. It changes nothing. */
 @Command(
         name = "verify",
         description = "Verifies all files in the data directory of a stopped node, and changes nothing. The last"

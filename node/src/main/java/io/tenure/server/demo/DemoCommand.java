@@ -69,7 +69,6 @@ public final class DemoCommand implements Callable<Integer> {
     @SuppressWarnings("unused") // The parser acts on it.
     private boolean isHelpRequested;
 
-    /** Called by the parser. */
     public DemoCommand() {}
 
     @Override

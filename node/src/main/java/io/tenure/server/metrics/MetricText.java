@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Gathers the metrics of one scrape in Prometheus' text format 0.0.4. Scrapes are too rare to be compiled, and interpreted, the model
- * and writer of Prometheus' own library take longer than all else of one. Labels are given as name, value, name, value.
+ * Formats one scrape in the Prometheus text format 0.0.4. Prometheus' own library is not used: scrapes are too rare for
+ * the JIT, and when interpreted it takes longer than the rest of a scrape. Labels are passed as name-value pairs.
  */
 final class MetricText {
     private static final List<String> BOUNDS = IntStream.range(0, LatencyHistogram.BUCKETS)

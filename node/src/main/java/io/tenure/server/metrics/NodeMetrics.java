@@ -20,8 +20,9 @@ import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
 /**
- * The names under which Prometheus gets what a node counts: etcd's where it has one, with our prefix, so that its alerts and dashboards
- * fit. Reads published values and plain fields, and makes no stage wait. Any thread.
+ * Exports a node's metrics to Prometheus. Where etcd has the same metric, its name is used with our prefix, so that its
+ * alerts and dashboards fit. It reads published values and plain fields, and never blocks a stage. Any thread may call
+ * it.
  */
 public final class NodeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -38,7 +39,7 @@ public final class NodeMetrics {
         this.forces = forces;
     }
 
-    /** Of a node whose run has this assembly; null while it starts or repairs. Most counters begin anew with each run. */
+    /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
     public String read(Replica replica, boolean isRepairing) {
         MetricText text = new MetricText();
         NodeStatus status = replica == null ? null : replica.status().get();

@@ -8,7 +8,7 @@ import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.LogDirectory;
 import java.io.IOException;
 
-/** Times the forces of the log's text, which are what writes wait for. One thread at a time has that file. */
+/** Times the fsyncs of {@code logs.txt}, which writes wait for. One thread at a time uses that file. */
 public final class TimedDisk extends ForwardingDisk {
     private final Clock clock;
     private final LatencyHistogram forces;
