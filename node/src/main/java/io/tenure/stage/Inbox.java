@@ -4,24 +4,21 @@ import java.lang.invoke.VarHandle;
 import java.util.function.Consumer;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
-/**
- * A bounded ring of objects to one consumer: messages of peers, writes for the journal, batches for the applier, replies
- * for the network. Many producers, one consumer; nobody waits.
- */
+/** A bounded queue that wakes its single consumer. It may have many producers, and no call blocks. */
 public final class Inbox<T> {
     private final ManyToOneConcurrentArrayQueue<T> ring;
     private final Wakeable doorbell;
     private final Wakeable room;
     private volatile boolean full;
 
-    /** Makes a ring whose producers never wait for room. */
+    /** Creates a queue whose producers never wait for free slots. */
     public Inbox(int capacity, Wakeable doorbell) {
         this(capacity, doorbell, () -> {});
     }
 
     /**
-     * Makes a ring of {@code capacity} places, rounded up to a power of two, that rings at each offer, and rings
-     * {@code room} when there are places again after the producer has found none.
+     * Creates a queue of {@code capacity} slots, rounded up to a power of two. Each offer wakes the consumer.
+     * {@code room} is woken when slots become free after the producer has found none.
      */
     public Inbox(int capacity, Wakeable doorbell, Wakeable room) {
         this.ring = new ManyToOneConcurrentArrayQueue<>(capacity);
@@ -29,7 +26,7 @@ public final class Inbox<T> {
         this.room = room;
     }
 
-    /** Puts it in and wakes the consumer; false if the ring is full. */
+    /** Adds the item and wakes the consumer. Returns false if the queue is full. */
     public boolean offer(T item) {
         if (!ring.offer(item)) {
             return false;
@@ -38,12 +35,12 @@ public final class Inbox<T> {
         return true;
     }
 
-    /** Whether there is a place, as the one producer that asks may rely on; if not, {@code room} will ring. */
+    /** Whether a slot is free, which only a single producer can rely on. If not, {@code room} is woken later. */
     public boolean hasRoom() {
         return hasRoomFor(1);
     }
 
-    /** Whether there are {@code count} places; if not, {@code room} will ring. */
+    /** Whether {@code count} slots are free. If not, {@code room} is woken later. */
     public boolean hasRoomFor(int count) {
         if (ring.remainingCapacity() >= count) {
             return true;
@@ -58,7 +55,7 @@ public final class Inbox<T> {
         if (drained == 0) {
             return 0;
         }
-        // As in Summons: a producer that has just found no place must be seen, or see the places.
+        // As in WakeupFlag: a producer that has just found no slot must either be seen here or see the free slots.
         VarHandle.fullFence();
         if (full) {
             full = false;

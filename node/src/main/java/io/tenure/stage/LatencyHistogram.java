@@ -1,8 +1,8 @@
 package io.tenure.stage;
 
 /**
- * Counts durations in buckets that double, from 0.125 ms to 8 s. One thread adds, without allocating; any may read, and sees counts
- * that are a moment old.
+ * Counts durations in buckets that double from 0.125 ms to 8 s. One thread records, without allocating; other threads
+ * may read slightly old counts.
  */
 public final class LatencyHistogram {
     /** The last one has no bound. */
@@ -14,7 +14,6 @@ public final class LatencyHistogram {
     private final long[] counts = new long[BUCKETS];
     private long sumNanos;
 
-    /** Counts one. */
     public void add(long nanos) {
         long bounds = Math.max(0, nanos - 1) / FIRST_BOUND_NANOS;
         counts[Math.min(BUCKETS - 1, Long.SIZE - Long.numberOfLeadingZeros(bounds))]++;

@@ -3,11 +3,11 @@ package io.tenure.stage;
 import org.agrona.concurrent.Agent;
 
 /**
- * One stage of a node, as an Agrona agent: it has no thread of its own and works when it is given a turn. Whoever runs
- * it gives it a turn when its doorbell rang, and at {@link #wakeAtNanos} at the latest.
+ * A single-threaded part of a node, as an Agrona agent. It has no thread of its own: its runner gives it a turn when it
+ * is woken, and at {@link #wakeAtNanos} at the latest.
  */
 public interface Stage extends Agent {
-    /** No turn is needed unless the doorbell rings. */
+    /** No turn is needed until the stage is woken. */
     long NEVER = Long.MAX_VALUE;
 
     /** Prepares for the first turn, on the thread of the turns. */
@@ -15,9 +15,9 @@ public interface Stage extends Agent {
     default void onStart() {}
 
     /**
-     * Takes one turn: does what waits, within bounds.
+     * Takes one turn, which does a bounded amount of the pending work.
      *
-     * @return 0 if nothing is left to do before the bell rings or {@link #wakeAtNanos}; otherwise another turn is due
+     * @return 0 if the stage is idle until it is woken or {@link #wakeAtNanos} comes; otherwise another turn is due
      */
     @Override
     int doWork();

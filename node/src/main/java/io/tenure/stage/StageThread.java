@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives a stage turns on a thread of its own: when its doorbell rings and when it is due, never in between. Never
- * interrupts the thread, since an interrupt would close the file that the journal is writing.
+ * Runs a stage on a dedicated thread, only when it is woken or its timer is due. It never interrupts the thread,
+ * because an interrupt would close the file that the journal is writing.
  */
 public final class StageThread implements Wakeable {
     private final Stage stage;
@@ -61,7 +61,7 @@ public final class StageThread implements Wakeable {
                 if (stage.doWork() == 0) {
                     awaitBell();
                 }
-                // Before the look at closing: else its ring could be taken for one that has been heard.
+                // Before the check of closing; otherwise the wake-up from close() could be mistaken for a handled one.
                 wakeupFlag.answer();
             }
             stage.onClose();

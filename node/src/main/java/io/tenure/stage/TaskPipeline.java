@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Has steps done one after the other by an executor, while the caller prepares the next ones, but no further ahead than a bound. After a
- * step has failed no other is done, and what it threw is thrown here. Confined to the caller's thread.
+ * Runs steps in order on an executor, while the caller prepares a bounded amount of further steps. After a step fails,
+ * no other runs, and its exception is rethrown to the caller. Confined to the caller's thread.
  */
 public final class TaskPipeline {
     private record Step(CompletableFuture<Void> done, long bytes) {}

@@ -1,6 +1,6 @@
 package io.tenure.stage;
 
-/** Tells a consumer that something waits for it. Cheap, any thread, as often as one likes. */
+/** Notifies a consumer that it has work. Calls are cheap, and any thread may make any number of them. */
 @FunctionalInterface
 public interface Wakeable {
     /** Has the consumer take a turn soon. */

@@ -1,6 +1,6 @@
 package io.tenure.stage;
 
-/** A doorbell that can be handed out before it is known who will answer it. Rings before that are remembered. */
+/** A {@link Wakeable} that can be handed out before its consumer exists. Earlier wake-ups are remembered. */
 public final class Wakeup implements Wakeable {
     private volatile Wakeable target;
     private volatile boolean rung;
@@ -19,7 +19,7 @@ public final class Wakeup implements Wakeable {
         }
     }
 
-    /** From now on {@code consumer} answers; it is rung at once if somebody has rung already. */
+    /** Forwards wake-ups to {@code consumer} from now on, and wakes it at once if one is pending. */
     public void connect(Wakeable consumer) {
         target = consumer;
         if (rung) {

@@ -3,20 +3,20 @@ package io.tenure.stage;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Whether a consumer has been called since it began its last turn, so that it is woken once and not for each thing put in. */
+/** Records whether a consumer was notified since its last turn began, so that it is woken once, not per item. */
 public final class WakeupFlag {
     private final AtomicBoolean called = new AtomicBoolean();
 
-    /** Calls, once something is there for the consumer; whether nobody had, so that it must be woken. Any thread. */
+    /** Sets the flag after work was queued, and returns whether the consumer must be woken. Any thread. */
     public boolean call() {
-        // Rings publish what is put in by a release only. Without the fence this could still see the call before,
-        // while the consumer, which has just answered that one, does not see what was put in yet.
+        // Queues publish items with a release store only. Without the fence, this could still see the flag set, while
+        // the consumer, which has just cleared it, does not see the item yet.
         VarHandle.fullFence();
-        // The plain look first: under load it has mostly been called already.
+        // A plain read first: under load the flag is mostly set already.
         return !called.get() && called.compareAndSet(false, true);
     }
 
-    /** The consumer looks from now on; what is put in later calls again. */
+    /** Clears the flag before the consumer looks for work, so that later items wake it again. */
     public void answer() {
         called.set(false);
     }
