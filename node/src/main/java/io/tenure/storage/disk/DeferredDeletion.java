@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes names from files without waiting for their room: the system needs a quarter of a second for each GB to give that back, in the
- * thread that lets go of the file last. For large files that is another one than the caller's; if the process ends before, the
- * system does it then. Any thread.
+ * Deletes or replaces files without waiting for their space to be freed. That takes about 250 ms per GB, in the thread
+ * that closes the file last, so large files are closed on another thread. If the process exits first, the operating
+ * system frees them. Thread-safe.
  */
 final class DeferredDeletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredDeletion.class);

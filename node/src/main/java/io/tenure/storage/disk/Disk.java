@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The disk, as far as a node needs one; nothing but its implementations touches files, so that a simulation can replace
- * it. Paths are strings joined by {@code /}; the folders {@code .} and {@code /} are always there.
+ * The file system operations that a node needs. Only its implementations touch files, so a simulation can replace it.
+ * Paths are strings joined by {@code /}; the directories {@code .} and {@code /} always exist.
  *
- * <p>What a caller may rely on after a crash: bytes and size of a file as of its last {@link DiskFile#force}, names in a
- * folder as of the last {@link #forceFolder}. What came later survives, vanishes or survives in part, sector by sector and
- * name by name. A rename is atomic: afterwards the file has one of the two names, and what it replaces is whole or gone.
+ * <p>After a crash, a file's bytes and size are guaranteed as of its last {@link DiskFile#force} (fsync), and a
+ * directory's names as of the last {@link #forceFolder}. Each later sector or name may survive or not. A rename is
+ * atomic: the file has one of the two names, and the file that it replaces is intact or gone.
  */
 public interface Disk {
     /** Makes a folder whose parent exists; does nothing if it is there already. */

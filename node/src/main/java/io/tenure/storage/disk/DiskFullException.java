@@ -3,18 +3,16 @@ package io.tenure.storage.disk;
 import java.io.IOException;
 
 /**
- * The disk has no room for what was to be written; part of it may have been. Unlike other errors this one passes: whoever
- * cuts the file back to what it was may try again later. An error of a force is never this one.
+ * A write failed because the disk is full, and part of it may have been written. Unlike other errors, this one is
+ * temporary: the caller may truncate the file to its old size and retry later. An fsync never throws it.
  */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Makes the error. */
     public DiskFullException(String message) {
         super(message);
     }
 
-    /** Makes the error, of what the system said. */
     public DiskFullException(String message, IOException cause) {
         super(message, cause);
     }

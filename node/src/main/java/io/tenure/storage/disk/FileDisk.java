@@ -26,7 +26,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The machine's file system. Any thread. */
+/** The {@link Disk} on the real file system. Thread-safe. */
 public final class FileDisk implements Disk {
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDisk.class);
     private static final String LOCK_FILE = "lock";

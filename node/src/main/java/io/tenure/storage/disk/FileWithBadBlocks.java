@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * A file some of whose blocks the disk may fail to read. Such a block reads as {@link #FILLER} from end to end: to the
- * reader it has rotted, and what lies around it is good.
+ * Wraps a file that may have unreadable blocks. Such a block reads as all {@link #FILLER}, so the reader sees it as
+ * corrupt and can still use the data around it.
  */
 final class FileWithBadBlocks extends ForwardingDisk.ForwardingFile {
     /**

@@ -5,11 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Has another disk do everything; for disks that differ from it in a thing or two. */
+/** Delegates everything to another disk, so that a subclass can override single operations. */
 public class ForwardingDisk implements Disk {
     private final Disk disk;
 
-    /** Forwards to {@code disk}. */
     public ForwardingDisk(Disk disk) {
         this.disk = disk;
     }
@@ -69,11 +68,10 @@ public class ForwardingDisk implements Disk {
         return disk.lock(folder);
     }
 
-    /** The same for one of its files. */
+    /** Delegates everything to another file. */
     public static class ForwardingFile implements DiskFile {
         private final DiskFile file;
 
-        /** Forwards to {@code file}. */
         public ForwardingFile(DiskFile file) {
             this.file = file;
         }

@@ -3,7 +3,7 @@ package io.tenure.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Stands for a file that is missing: reads as an empty one. */
+/** A placeholder for a missing file, which reads as empty. */
 final class MissingFile implements DiskFile {
     @Override
     public long size() {

@@ -5,9 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A disk on which one folder may hold so many bytes: beyond them it is full, as any disk is that has no more. What is in the
- * folder is counted anew each time, so whatever others put there or take away counts as well. Two threads that write at once
- * may go over by what they write. Any thread.
+ * A disk that is full once one directory holds a given number of bytes. The directory is measured on each use, so other
+ * programs' changes count too. Thread-safe, but concurrent writes may exceed the quota by their own size.
  */
 public final class QuotaDisk extends ForwardingDisk {
     private final File folder;

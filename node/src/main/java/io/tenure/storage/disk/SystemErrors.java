@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the system says of an error. It has numbers for them, but Java passes on only the words, in the language of this process:
- * they are learned from files of Linux that are always in the state in question.
+ * The operating system's messages for two errors. Java reports only localized text and no error number, so the messages
+ * are learned from special files of Linux that always fail in that way.
  *
- * @param full of a disk that has no room
- * @param unreadable of a place that the disk can't give back
+ * @param full the messages for a full disk
+ * @param unreadable the messages for an unreadable block
  */
 record SystemErrors(List<String> full, List<String> unreadable) {
     /** ENOSPC and EDQUOT on Linux and macOS, ERROR_DISK_FULL on Windows, where the system speaks English. */

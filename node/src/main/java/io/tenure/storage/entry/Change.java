@@ -1,6 +1,6 @@
 package io.tenure.storage.entry;
 
-/** What a line does to one key. Immutable. */
+/** The immutable change that a log entry makes to one key. */
 public final class Change {
     private final Operation operation;
     private final byte[] keyValue;

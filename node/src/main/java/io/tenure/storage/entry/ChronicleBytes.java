@@ -2,7 +2,7 @@ package io.tenure.storage.entry;
 
 import net.openhft.chronicle.bytes.Bytes;
 
-/** Chronicle's bytes. */
+/** {@link GrowingBytes} implemented with the Chronicle Bytes library. */
 final class ChronicleBytes extends GrowingBytes {
     private final Bytes<byte[]> bytes;
 

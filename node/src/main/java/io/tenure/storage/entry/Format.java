@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Versions of log and snapshots. A cluster writes the first until its log has the <em>switch</em>, the line {@code FORMAT 2}; until then
- * any node can go back to a program that knows no other (docs/internals/storage.md).
+ * The format versions of log and snapshots. A cluster writes format 1 until its log has the format upgrade, the entry
+ * {@code FORMAT 2}. Until then, any node can be downgraded to a version that only knows format 1
+ * (docs/internals/storage.md).
  */
 public final class Format {
     /** {@code SET} and {@code NO-OP}, of UTF-8 alone. */
@@ -22,7 +23,7 @@ public final class Format {
 
     private Format() {}
 
-    /** Whether the entry is the switch. */
+    /** Whether the entry is the format upgrade. */
     public static boolean isSwitch(Entry entry) {
         return entry.keyHash() == Entry.MANY_KEYS && Operation.FORMAT.begins(entry);
     }

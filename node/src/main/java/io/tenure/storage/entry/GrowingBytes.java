@@ -1,10 +1,10 @@
 package io.tenure.storage.entry;
 
 /**
- * Bytes on the heap that grow as they are written to. Confined to one thread at a time.
+ * A growable byte buffer on the heap. Confined to one thread at a time.
  *
- * <p>Chronicle Bytes wherever the JVM lets it work; it needs {@code sun.misc.Unsafe}, whose access to memory JVMs after 25 refuse by
- * default. There plain arrays take its place. A process only ever loads one of the two, so calls cost as much as without a choice.
+ * <p>It uses Chronicle Bytes where it can. That needs memory access through {@code sun.misc.Unsafe}, which JVMs after
+ * 25 refuse by default; there it uses plain arrays. A process loads only one of the two, so the choice costs nothing.
  */
 abstract class GrowingBytes {
     /** Makes empty ones with room for so many. */

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * What {@code logs.idx} says of one entry, in {@value #LENGTH} bytes, little-endian:
+ * The record of one log entry in {@code logs.idx}. It has {@value #LENGTH} bytes, little-endian:
  *
  * <pre>
  *  0  offset    8  of the line's first byte, counted through all segments
@@ -16,10 +16,10 @@ import java.util.zip.CRC32C;
  * 16  session   8  client session, 0 if none
  * 24  number    8  request number in the session
  * 32  keyHash   8  {@link KeyHash} of the key, 0 for a NO-OP
- * 40  mark      8  index up to which logs.txt was known forced when this was written, below the entry's own or equal
+ * 40  mark      8  last synced index of logs.txt when this was written; at most the entry's own index
  * </pre>
  *
- * <p>A reusable view; confined to one thread.
+ * <p>An instance is reusable and confined to one thread.
  */
 public final class IndexRecord {
     /** Bytes a record takes. */

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
 /**
- * 64-bit hash of a key's UTF-8 bytes: xxHash64 with seed 0, except that it is never 0, which stands for "no key". Written
- * to {@code logs.idx} and sent to peers, so it never changes.
+ * The 64-bit hash of a key's UTF-8 bytes: xxHash64 with seed 0, except that it is never 0, which means "no key". It is
+ * stored in {@code logs.idx} and sent to peers, so it must never change.
  */
 public final class KeyHash {
     /** Hash of an entry without a key. */
@@ -27,7 +27,6 @@ public final class KeyHash {
 
     private KeyHash() {}
 
-    /** Hash of a key. */
     public static long of(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         return of(bytes, 0, bytes.length);

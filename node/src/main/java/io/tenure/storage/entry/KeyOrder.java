@@ -13,7 +13,7 @@ public enum KeyOrder implements Comparator<byte[]> {
      */
     UTF_16;
 
-    /** That of a snapshot whose log has its switch of formats at that index; 0 if it has none. */
+    /** The order of a snapshot with the format upgrade at this index, which is 0 if there is none. */
     public static KeyOrder ofSnapshot(long switchIndex) {
         return switchIndex > 0 ? BYTES : UTF_16;
     }

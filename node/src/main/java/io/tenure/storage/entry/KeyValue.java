@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
- * A key and its value in one array, which is never changed once it is handed on: the key's length in four bytes, revision and deadline in
- * eight each, the key, the value, both unescaped. A class of its own would be one more object and one more place in memory to go to.
+ * Packs a key and its value into one array, which is immutable once shared: the key length (4 bytes), revision and
+ * expiry time (8 each), then key and value, unescaped. A class would cost one more object and cache miss.
  */
 public final class KeyValue {
     /** A longer value is never a {@link #number}. */
@@ -58,12 +58,10 @@ public final class KeyValue {
         return KEY_START + (int) INTS.get(keyValue, 0);
     }
 
-    /** The key. */
     public static String key(byte[] keyValue) {
         return new String(keyValue, KEY_START, valueStart(keyValue) - KEY_START, StandardCharsets.UTF_8);
     }
 
-    /** The value. */
     public static String value(byte[] keyValue) {
         int start = valueStart(keyValue);
         return new String(keyValue, start, keyValue.length - start, StandardCharsets.UTF_8);
@@ -86,7 +84,7 @@ public final class KeyValue {
         return made;
     }
 
-    /** Index of the key's last change; 0 before the switch of formats. */
+    /** The index of the key's last change; 0 before the format upgrade. */
     public static long revision(byte[] keyValue) {
         return (long) LONGS.get(keyValue, REVISION);
     }

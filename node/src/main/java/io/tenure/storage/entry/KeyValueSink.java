@@ -1,6 +1,6 @@
 package io.tenure.storage.entry;
 
-/** Takes keys and values where they lie. */
+/** Receives keys and values as slices of the caller's array, without a copy. */
 public interface KeyValueSink {
     /**
      * A key and its value, both unescaped, in {@code bytes}, which is the caller's again afterwards.

@@ -22,7 +22,6 @@ public final class LineEncoder {
     private byte[] tags = new byte[COUNT_INITIAL * TaggedLines.TAG_BYTES];
     private int count;
 
-    /** Makes an encoder with an empty batch. */
     public LineEncoder() {
         text = GrowingBytes.allocate(BYTES_INITIAL);
         fields = new FieldEncoder(text);
@@ -50,7 +49,7 @@ public final class LineEncoder {
         return TaggedLines.one(term, KeyHash.of(key), session, number, line, 0, line.length);
     }
 
-    /** The switch to the latest {@link Format}. */
+    /** The entry that upgrades to the latest {@link Format}. */
     public static Entry formatSwitch(long term) {
         byte[] line =
                 (Operation.FORMAT.start() + Format.LATEST + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
@@ -98,7 +97,7 @@ public final class LineEncoder {
         endLine(keyHash, session, number, term);
     }
 
-    /** Adds the line that makes these changes: a NO-OP for none, a TXN for several. Only after the switch of formats. */
+    /** Adds the entry for these changes: a NO-OP for none, a TXN for several. It needs the format upgrade. */
     public void append(List<Change> changes, long sessionTag, long number, long term) {
         beginLine(changes, sessionTag, number, term).appendSome(Integer.MAX_VALUE);
     }

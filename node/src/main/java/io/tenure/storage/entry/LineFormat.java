@@ -11,7 +11,7 @@ import java.util.HexFormat;
  * The grammar of {@code logs.txt}: an {@link Operation} and the term, UTF-8, fields separated
  * by one space, each line ended by a line feed.
  *
- * <p>A key or value stands as it is, except for what would make a line ambiguous or hard to read:
+ * <p>A key or value is written as it is, except for what would make a line ambiguous or hard to read:
  *
  * <pre>
  * \e      the empty string
@@ -19,7 +19,7 @@ import java.util.HexFormat;
  * \s      space
  * \t \n \r   tab, line feed, carriage return
  * \u0085  any other control character and any other white space, four lower-case hex digits
- * \xff    a byte that is no part of well-formed UTF-8
+ * \xff    a byte that is not part of well-formed UTF-8
  * </pre>
  *
  * <p>Every string has exactly one escaped form, and the parser accepts nothing else; so equal entries are equal bytes.

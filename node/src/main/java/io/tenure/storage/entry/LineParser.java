@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses log lines in place. Accepts exactly what {@link LineEncoder} writes: a needless or differently spelt escape, a
- * leading zero, a second space are errors, so that one entry has one text. Reusable, no garbage but the strings asked
- * for; confined to one thread. Answers are about the line parsed last, whose array must not have changed since.
+ * Parses log lines in place. It accepts exactly what {@link LineEncoder} writes, so that an entry has only one text: an
+ * unnecessary escape, a leading zero or a second space is an error. The getters describe the last line parsed, whose
+ * array must not have changed. It is reusable, allocates only requested strings, and is confined to one thread.
  */
 public final class LineParser {
     private static final Operation[] OPERATIONS = Operation.values();
@@ -46,7 +46,6 @@ public final class LineParser {
     private long deadlineMillis;
     private long term;
 
-    /** Makes a parser that has parsed nothing yet. */
     public LineParser() {}
 
     /**

@@ -1,6 +1,6 @@
 package io.tenure.storage.entry;
 
-/** A line is not what the formatter can have produced. The message says what is wrong and in which column. */
+/** A line is not valid in the log format. The message says what is wrong and in which column. */
 public final class MalformedLineException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package io.tenure.storage.entry;
 
 import io.tenure.raft.Entry;
 
-/** What a line of {@code logs.txt} does, as its first word says. Encoder and parser go by the form, which the term follows. */
+/** The type of a log entry, which is the first word of its line. Each constant gives the syntax before the term. */
 public enum Operation {
     /** The key has that value from now on. */
     SET("SET <key> <value>"),

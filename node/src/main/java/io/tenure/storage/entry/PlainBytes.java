@@ -2,7 +2,7 @@ package io.tenure.storage.entry;
 
 import java.util.Arrays;
 
-/** An array that is replaced by a larger one. */
+/** {@link GrowingBytes} implemented with a plain array. */
 final class PlainBytes extends GrowingBytes {
     /** Digits of {@link Long#MAX_VALUE}. */
     private static final int DIGITS_MAX = 19;

@@ -1,8 +1,9 @@
 package io.tenure.storage.entry;
 
 /**
- * The session in the tag of an entry. Lines tell effects only, so two bits that no issued session has tell the rest: that the line came of
- * a transaction, whose answer a resend needs, and that this did not hold. A plain SET has neither, and nothing more is kept of it.
+ * Encodes an entry's session tag: the session ID, plus two bits that no ID uses. Entries record only effects, so the
+ * bits say that the entry came from a transaction and that its conditions failed, which a retry needs to know. A plain
+ * SET has neither bit.
  */
 public final class SessionTag {
     private static final long JUDGED = 1L << 63;

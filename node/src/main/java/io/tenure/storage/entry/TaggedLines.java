@@ -8,9 +8,9 @@ import java.nio.ByteOrder;
 import java.util.stream.LongStream;
 
 /**
- * Entries as they travel: their lines in one array and, in another, a tag for each, laid out as {@code Batch.tags} of
- * {@code peer.proto}. An object for each term speaks of the entries of that term only; places and line ends count from the first
- * entry of all that came together. Nobody writes to the arrays any more.
+ * A batch of entries in wire layout: one array of lines, and one of tags as in {@code Batch.tags} of
+ * {@code peer.proto}. Each instance covers the entries of one term, but positions and line ends count from the start of
+ * the whole batch. The arrays must not be modified.
  */
 public final class TaggedLines implements EntryBatch {
     /** Of a tag: where the line ends, counted from the first line's start; key hash, session, number. */

@@ -3,8 +3,8 @@ package io.tenure.storage.format;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 
 /**
- * What was safely on disk has changed, or is gone. A repair may help; until then nobody may act as if it had never been
- * there. Thrown when a folder is opened, and while a node runs by whoever comes upon it; a journal has failed then.
+ * Data that was synced to disk is corrupt or missing. Until it is repaired, the node must not act as if the data had
+ * never existed. It is thrown at startup or by any reader in a running node; a journal that throws it has failed.
  */
 public final class CorruptionException extends StorageException {
     private static final long serialVersionUID = 1L;

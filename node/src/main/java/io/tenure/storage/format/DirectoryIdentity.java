@@ -5,18 +5,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose folder it is. Once it holds anything of a later format than the first, the cluster's name in it says so, in words that no settings
- * may have: an older program takes it for the folder of another cluster, and leaves it alone.
- *
- * @param clusterId name of the cluster, any text
- * @param nodeId 0 or more
+ * The cluster and node that a data directory belongs to. After the format upgrade, the stored cluster ID gets a suffix
+ * that settings cannot contain. An older version then takes the directory for another cluster's and leaves it alone.
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
     private static final String SWITCHED = " (needs a release that reads format " + Format.LATEST + ", since entry ";
     private static final Pattern WITH_SWITCH =
             Pattern.compile("(.*)" + Pattern.quote(SWITCHED) + "([1-9]\\d{0,17})\\)");
 
-    /** Where the log has its switch of formats, or is about to; 0 if it has none. */
+    /** The index of the format upgrade, which may be about to be written; 0 if there is none. */
     public long switchIndex() {
         Matcher name = WITH_SWITCH.matcher(clusterId);
         return name.matches() ? Long.parseLong(name.group(2)) : 0;

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads what counts in a node's folder, in the one order in which it does: the snapshot, the rolled pairs of log files, the
- * current pair. Changes nothing. What damage means is up to the visitor: opening stops at it, {@code verify} prints it, a repair
- * asks peers for what is lacking.
+ * Reads a data directory in order, without changing it: the snapshot, the rolled log segments, then the active one. The
+ * visitor decides what corruption means: startup stops, {@code verify} prints it, and repair asks the peers.
  */
 public final class DirectoryScan {
     private final Disk disk;

@@ -5,7 +5,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import java.util.List;
 
-/** Reads a log by index. */
+/** Reads log entries by index. */
 @FunctionalInterface
 public interface EntryReader<E extends Exception> {
     /** Reads entries from {@code firstIndex} on, one at least if it is there. */

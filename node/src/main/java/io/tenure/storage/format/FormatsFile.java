@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code formats.txt}: the format that each peer allowed in its latest handshake, as in {@code node 1 allows 2}; so one that is down does not
- * hold up the switch. Without the file they have to be heard again. One thread at a time.
+ * {@code formats.txt}: the format that each peer allowed in its last handshake, as in {@code node 1 allows 2}, so that
+ * a peer that is down does not block the format upgrade. If it is lost, each peer must connect again. Not thread-safe.
  */
 public final class FormatsFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatsFile.class);

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a log file line by line. Lines lie in arrays of some hundred lines each that are never written again, so entries
- * can keep them.
+ * Reads a log file line by line, into arrays of a few hundred lines each. The arrays are never reused, so entries can
+ * keep references to them.
  */
 final class LineReader {
     /** What {@link #next} came upon. */

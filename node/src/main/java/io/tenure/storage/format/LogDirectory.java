@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Names of the log files in a node's folder, and the steps by which a pair is rolled and un-rolled. The folder is forced
- * after every step, so that a crash leaves one of these, in this order when rolling and backwards when un-rolling:
+ * Names the log files in a data directory, and rolls and unrolls segments. The directory is synced after every step,
+ * so a crash leaves one of these states. Rolling passes through them in this order, and unrolling in reverse:
  *
  * <pre>
  * 0  logs.txt    logs.idx
@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
  * 4  logs-F.txt  logs-F.idx  logs.txt (empty)  logs.idx (empty)
  * </pre>
  *
- * Both files are forced before the first step; hence what bears a rolled name is known to be whole. Opening goes forwards
- * from 1, 2 and 3 to 4.
+ * Both files are synced before the first step, so a file with a rolled name is known to be complete. Recovery moves
+ * forward from states 1, 2 and 3 to state 4.
  */
 public final class LogDirectory {
     static final String TEXT = "logs.txt";
@@ -166,9 +166,10 @@ public final class LogDirectory {
     }
 
     /**
-     * A pair of log files by its names.
+     * The file names of one log segment.
      *
-     * @param last last entry that a rolled one must hold, as the next one begins after it; 0 if none does
+     * @param last the last entry that a rolled segment must hold, given where the next one begins; 0 if there is no
+     *     next
      */
     public record Pair(String text, String index, boolean isRolled, long last) {}
 

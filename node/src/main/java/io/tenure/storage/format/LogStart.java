@@ -3,11 +3,11 @@ package io.tenure.storage.format;
 import io.tenure.raft.EntryId;
 
 /**
- * Where the log files begin.
+ * Where the log files begin after compaction.
  *
- * @param base position of the last entry that is in none of them
- * @param offset log-wide offset of the first byte that is left
- * @param checksum checksum of the last record that is gone, which the first one left chains over
+ * @param base the last entry that was removed from them
+ * @param offset the log-wide offset of the first remaining byte
+ * @param checksum the checksum of the last removed record, which the first remaining record's checksum covers
  */
 public record LogStart(EntryId base, long offset, int checksum) {
     /** Nothing is gone. */

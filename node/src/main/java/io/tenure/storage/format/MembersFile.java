@@ -13,17 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code members.txt}: the ids of all members of the cluster that a folder belongs to, so that a node which is started with another
- * list is refused. Two majorities of different lists need not have a node in common: both could elect a leader, and acknowledged
- * writes would be lost. Addresses may change, and so may the list of a node that has not taken part yet.
+ * {@code members.txt}: the member IDs of a data directory's cluster. A node that is started with another list is
+ * refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
+ * lost. Addresses may change, and so may the list of a node that has not participated yet.
  *
  * <pre>
  * members 0 1 2
- * empty 2              members that never held anything, by the operator's word
+ * empty 2              members that the operator has declared to have no data
  * checksum 1a2b3c4d
  * </pre>
  *
- * A damaged one is made anew from the settings, as the other members know the list, too.
+ * A corrupt file is recreated from the settings, because the other members check the list too.
  */
 public final class MembersFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembersFile.class);
@@ -35,11 +35,7 @@ public final class MembersFile {
     private final int self;
     private final ChecksummedFile file;
 
-    /**
-     * What the file says.
-     *
-     * @param empty members that never held anything, as the operator says
-     */
+    /** The file's contents. {@code empty} lists the members that the operator has declared to have no data. */
     private record Noted(SortedSet<Integer> members, SortedSet<Integer> empty) {}
 
     /** The file of the node {@code self}, in its folder. */

@@ -14,16 +14,15 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * What {@code metadata.txt} says, as {@code key value} lines and a checksum over them.
+ * The contents of {@code metadata.txt}, which are stored as {@code key value} lines and a checksum.
  *
- * @param incarnation drawn when the folder was made, never 0
- * @param bootCount how often the folder was opened
- * @param committed index up to which entries are committed <em>and</em> forced here
- * @param tagsLostUpTo last index whose session and number were lost in a power failure, 0 if none
- * @param logStart where the log files begin
- * @param install snapshot that is being put in the place of the log, null if none is
- * @param peers the folder and life that each peer was last seen in, by id
- * @param write how often this was written: the copy with the larger one is the newer
+ * @param incarnation the random ID of the data directory, never 0
+ * @param bootCount how often the directory was opened
+ * @param committed the index up to which entries are committed <em>and</em> synced on this node
+ * @param tagsLostUpTo the last index whose request ID was lost in a power failure, or 0
+ * @param install the snapshot that is replacing the log, or null
+ * @param peers each peer's last known data directory and boot, ordered by ID
+ * @param write a counter of writes; of the two copies, the one with the higher count is newer
  */
 public record Metadata(
         DirectoryIdentity identity,

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The two copies of the metadata. Each is replaced atomically: temporary file, force, rename, force the folder. What a
- * caller must be able to rely on is written to both before it goes on, one after the other; so at any time at least one
- * of them is whole and holds all that was promised.
+ * Reads and writes the two copies of the metadata. Each is replaced atomically: write a temporary file, fsync, rename,
+ * fsync the directory. Critical state goes to one copy after the other before the call returns, so at least one copy is
+ * always intact and has everything that the node has promised.
  */
 public final class MetadataFiles {
     public static final String NAME = "metadata.txt";
@@ -110,8 +110,8 @@ public final class MetadataFiles {
     }
 
     /**
-     * Has both copies say that the switch of formats is at {@code index}, before that line or a later snapshot is put in the folder; or with 0
-     * that there is none, after the line is gone for good. Returns what they say.
+     * Records the format upgrade's index in both copies, before that entry or a later snapshot is stored. Pass 0 once
+     * the entry has been durably removed. Returns the new metadata.
      */
     public Metadata writeSwitch(Metadata metadata, long index) throws IOException {
         return metadata.identity().switchIndex() == index ? metadata : write(metadata.withSwitchAt(index));

@@ -6,7 +6,7 @@ import io.tenure.storage.entry.LineFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads records of an index file by slot, quickly if the slots go up. */
+/** Reads the records of an index file by position. It is fastest for ascending positions. */
 public final class RecordReader {
     private static final int SLOTS_PER_READ = 1024;
 

@@ -1,14 +1,13 @@
 package io.tenure.storage.format;
 
 /**
- * Where the entries of one pair of files lie.
+ * The extent of one log segment, which consists of a text file and an index file.
  *
- * @param firstIndex index of the first entry, or of the next one if there is none
- * @param baseOffset log-wide offset of the file's first byte
- * @param baseChecksum checksum of the last record before this pair
- * @param count number of entries
- * @param textBytes size of the text
- * @param checksum checksum of the last record up to the end of this pair
+ * @param firstIndex the index of the first entry, or of the next entry if the segment is empty
+ * @param baseOffset the log-wide offset of the text file's first byte
+ * @param baseChecksum the checksum of the last record before this segment
+ * @param count the number of entries
+ * @param checksum the checksum of the last record up to the end of this segment
  */
 public record Segment(long firstIndex, long baseOffset, int baseChecksum, long count, long textBytes, int checksum) {
     /** Where the first pair starts. */

@@ -5,14 +5,14 @@ import io.tenure.storage.disk.DiskFile;
 import java.io.IOException;
 
 /**
- * A pair of log files in its place in the log, to be read as often as need be.
+ * The two files of a log segment and their position in the log. It can be read any number of times.
  *
- * @param missing one of the files that should be there and is not, null if there is none
- * @param start where it starts; its counts are not looked at
- * @param afterDamage whether the entry before it is damaged, so that nothing tells what its first record chains over
- * @param last last entry that must be there: of the current pair the mark, up to which the text was forced; of a rolled one where
- *     the next one begins, 0 if there is none
- * @param recordsForced index up to which the records of the current pair were forced, too
+ * @param missing a file that should exist but does not, or null
+ * @param start where the segment starts; its counts are ignored
+ * @param afterDamage whether the preceding entry is corrupt, so that the checksum before the first record is unknown
+ * @param last the last entry that must exist: the last synced index for the active segment; for a rolled one, the entry
+ *     before the next segment, or 0 if there is none
+ * @param recordsForced the index up to which the active segment's index records were synced too
  */
 public record SegmentFiles(
         Disk disk,

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Reads entries of one pair by index, and checks each against its record. */
+/** Reads the entries of one log segment by index, and verifies each against its index record. */
 public final class SegmentReader {
     private static final int RECORDS_PER_READ = 1024;
     private static final byte[] NO_LINES = {};

@@ -13,19 +13,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads one pair of files and judges every line by the rules of recovery (docs/internals/storage.md). Changes
- * nothing.
+ * Validates every line of one log segment by the recovery rules (docs/internals/storage.md), without changing it.
  *
- * <p>A record proves something only if its checksum is right for the checksum stored before it and for the line it points
- * to, or, of the lines before its own, if its neighbour agrees. So proofs are local: one damaged line or record takes away no
- * proof but its own and its successor's, and what later records say of the damaged one counts.
+ * <p>An index record is trusted only if its checksum matches the previous stored checksum and its line. What it says
+ * about earlier lines is also trusted if its neighbour agrees. So one corrupt line or record invalidates only itself
+ * and its successor, and later records still count as evidence about it.
  *
- * <p>A record can be missing or torn although its line was forced and acknowledged, because the ack path forces the text
- * only. Such a line is kept, without its tags. A record that is whole and does not fit its line says that the line is not
- * what was written. What the disk can't read proves nothing: a record there counts as lost.
+ * <p>Only the text is synced before an acknowledgement, so an acknowledged line may have a missing or torn record. Such
+ * a line is kept, without its tags. A complete record that does not match its line means that the line is corrupt. An
+ * unreadable record counts as lost.
  */
 public final class SegmentScan {
-    /** What a scan tells as it goes. */
+    /** Receives what a scan finds. */
     public interface Findings {
         /** A good entry. */
         void entry(long index, Entry entry, boolean recordLost) throws IOException;
@@ -45,17 +44,17 @@ public final class SegmentScan {
     }
 
     /**
-     * How a scan ended.
+     * The result of a scan.
      *
      * @param good the entries that are kept
-     * @param lastTerm term of the last of them
-     * @param firstLost first slot without a good record, {@code good.count()} if there is none
-     * @param provenBytes bytes of the entries up to the mark
-     * @param torn why the text was cut, null if it was not
-     * @param readable the entries before the end, if that is lost: nobody knows how many lines followed, and they may have been
-     *     acknowledged. Null if it is not
-     * @param isCutShort whether it is lost because the file ends too early, and not because the disk can't read it
-     * @param lastDamaged last damaged entry, 0 if none is
+     * @param lastTerm the term of the last of them
+     * @param firstLost the first slot without a valid record; {@code good.count()} if there is none
+     * @param provenBytes the size of the entries up to the last synced index
+     * @param torn why the text is truncated, or null if it is not
+     * @param readable if the end is lost, the entries before it, and otherwise null; an unknown number of acknowledged
+     *     entries may have followed
+     * @param isCutShort whether the end is lost because the file is too short, rather than unreadable
+     * @param lastDamaged the last corrupt entry, or 0
      */
     public record Result(
             Segment good,

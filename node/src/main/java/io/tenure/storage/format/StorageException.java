@@ -3,8 +3,8 @@ package io.tenure.storage.format;
 import java.io.IOException;
 
 /**
- * A folder can't be used: damaged, of another node, or in use. For people: the message names file, line and the way out,
- * and no entry in the folder was repaired or cut.
+ * A data directory is unusable: it is corrupt, in use, or belongs to another node. No entry was repaired or truncated.
+ * The message is for the operator and gives the file, the line and how to recover.
  */
 public class StorageException extends RuntimeException {
     /** Advice for damage that the node can't mend itself. Messages about damage that it may mend go without. */
@@ -15,7 +15,6 @@ public class StorageException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Makes the error. */
     public StorageException(String message) {
         super(message);
     }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code time.txt}: cluster time, as in {@code time 81234 term 3}. Too low a time makes keys expire late, too high a one early; so in
- * doubt there is no file. One thread at a time.
+ * {@code time.txt}: the persisted cluster time, as in {@code time 81234 term 3}. A time that is too low expires keys
+ * late, but one that is too high expires them early, so a doubtful file is deleted. Not thread-safe.
  */
 public final class TimeFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(TimeFile.class);

@@ -3,7 +3,7 @@ package io.tenure.storage.repair;
 import io.tenure.storage.entry.IndexRecord;
 import java.nio.ByteBuffer;
 
-/** Arithmetic of the checksum that chains the records of {@code logs.idx}. */
+/** Computes backwards along the chained checksums of the records in {@code logs.idx}. */
 final class ChecksumChain {
     private ChecksumChain() {}
 

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that is wrong with a node's folder, as far as it can be told: without metadata nothing of the log, with an
- * installation under way nothing but the snapshot.
+ * The corruption found in a data directory. The log is not examined if the metadata is lost, and only the snapshot is
+ * examined while one is being installed.
  */
 final class CorruptDirectory {
     final Disk disk;

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One pair of log files as a repair found it. Confined to one thread. */
+/** The state of one log segment as a repair found it. Confined to one thread. */
 final class CorruptSegment implements SegmentScan.Findings {
     private static final int PROBLEMS_MAX = 10;
 
@@ -33,7 +33,7 @@ final class CorruptSegment implements SegmentScan.Findings {
     /** How many are damaged. */
     long damaged;
 
-    /** Of the switch of formats, if it is here; else 0. */
+    /** The index of the format upgrade if it is in this segment; otherwise 0. */
     long switchIndex;
 
     /** How the reading of it has ended. */

@@ -4,7 +4,7 @@ import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
 
-/** Keeps what a full disk has stopped, so that it is done again when there is room. Confined to one thread. */
+/** Remembers a step that failed on a full disk, to retry it when there is space. Confined to one thread. */
 final class DiskFullRetry {
     /** Something that can be done again from its beginning. */
     interface Step {

@@ -3,7 +3,7 @@ package io.tenure.storage.repair;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A set of entries, which takes memory by the number of gaps in it only. Confined to one thread. */
+/** A set of log indexes stored as ranges, so its memory depends only on the gaps. Confined to one thread. */
 final class EntryRanges {
     /** Last index by first index; ranges neither overlap nor touch. */
     private final TreeMap<Long, Long> ranges = new TreeMap<>();

@@ -6,8 +6,8 @@ import io.tenure.raft.EntryId;
 import java.io.IOException;
 
 /**
- * Whether a damaged log agrees with a peer's log at an entry that is committed there. By Log Matching (Raft, 5.3) two logs with
- * the same term at an index are the same up to there; so what stands around the damaged entry tells, if it is known.
+ * Whether a corrupt log matches a peer's log at an entry that the peer has committed. By Log Matching (paper, 5.3),
+ * logs with the same term at an index are identical up to there, so the neighbours of the corrupt entry can decide.
  */
 enum LogAgreement {
     /** The committed entry stood here, or this log keeps being damaged if it is put here and did not. */

@@ -19,14 +19,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a node goes on with that has lost its metadata, or the end of its log: with the rest of its folder, and as one that knows
- * what it has forgotten (docs/internals/lease.md, 7.2).
+ * Recovers a node that has lost its metadata or the end of its log. The node keeps the rest of its data directory and
+ * rejoins as a member that has lost its state (docs/internals/lease.md, 7.2).
  *
- * @param incarnation drawn anew: for its peers the folder is another one now
- * @param hardState what it knows of votes and promises without metadata
- * @param othersLead whether the other members can have a leader without this node's vote, and so have it rejoin
- * @param lastIndex last entry that was durable here when this very process came upon the damage, so that a file that was cut
- *     short leaves no doubt; 0 if it does not know
+ * @param incarnation a new random ID, so that peers treat the directory as a different one
+ * @param hardState the vote and promises to assume without metadata
+ * @param othersLead whether the other members can elect a leader without this node, which a rejoin requires
+ * @param lastIndex the last durable entry when this process found the corruption, which shows how much a truncated file
+ *     has lost; 0 if unknown
  */
 public record LostMetadata(long incarnation, HardState hardState, boolean othersLead, long lastIndex) {
     private static final int PIECE_BYTES = 1 << 16;

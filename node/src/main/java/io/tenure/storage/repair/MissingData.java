@@ -1,23 +1,19 @@
 package io.tenure.storage.repair;
 
-/** What a damaged folder lacks, and a peer may have. */
+/** Something that a corrupt data directory lacks and that a peer may provide. */
 public sealed interface MissingData {
-    /** Entries whose line or index record is damaged or missing, although they were safely on disk. */
+    /** Entries that were synced, but whose line or index record is corrupt or missing. */
     record Entries(long firstIndex, long lastIndex) implements MissingData {}
 
-    /**
-     * A snapshot.
-     *
-     * @param lowestIndex the last entry that it includes must be this one or a later one
-     */
+    /** A snapshot that includes at least the entry at {@code lowestIndex}. */
     record Snapshot(long lowestIndex) implements MissingData {}
 
     /**
-     * Proof that a majority, all of them other members, go on with whole files. Only then may this node forget what it
-     * may have acknowledged or voted for: if they had to forget as well, nobody would know. Until then nothing is cut
-     * or made anew.
+     * Proof that other members with intact files form a majority. Only then may this node discard what it may have
+     * acknowledged or voted for; if they had lost it too, nobody would notice. Until then, nothing is truncated or
+     * recreated.
      *
-     * @param lastIndex last entry that is known to have been here
+     * @param lastIndex the last entry that this node is known to have had
      */
     record Majority(long lastIndex) implements MissingData {}
 }

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A damaged folder, while it is being repaired with what peers have: the owner asks for {@link #needs}, offers what
- * comes, until {@link #isDone}; then closes this and opens the {@link Journal}. Until then the node does not vote,
- * acknowledge or serve, but what is intact here it may give to peers that need it. Nothing is cut or replaced that is
- * not proven wrong. Confined to one thread.
+ * Repairs a corrupt data directory with data from peers. The caller requests the {@link #needs} and offers the
+ * responses until {@link #isDone}, then closes this and opens the {@link Journal}. Meanwhile the node does not vote,
+ * acknowledge or serve clients, but it may give intact data to peers. Only data that is proven wrong is truncated or
+ * replaced. Confined to one thread.
  */
 public final class Repair implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Repair.class);

@@ -4,12 +4,11 @@ import io.tenure.cluster.RepairMessage;
 import java.util.List;
 
 /**
- * Whether a node that repairs itself may hope for what it lacks. There is none once <em>every</em> other member has said that
- * it can't give it, no snapshot that would do is there or can be made, and those whose own copy is not damaged are too few to go
- * on without this node: what nobody has nobody can commit again, either. A peer that can't be reached is hope.
+ * Decides whether a repair can still succeed. It cannot once <em>every</em> other member has said that it lacks the
+ * data, none has or can take a suitable snapshot, and the intact members are too few to continue without this node.
+ * While any peer is unreachable, the repair keeps waiting.
  *
- * @param need what is wanted
- * @param lowestSnapshotIndex what a snapshot must reach to be of help
+ * @param lowestSnapshotIndex the index that a snapshot must reach to help
  * @param peers all other members
  */
 record RepairOutlook(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers) {

@@ -4,8 +4,8 @@ import io.tenure.cluster.RepairMessage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One peer, in the eyes of a node that repairs itself: how long its answers take, and what it has said of what is wanted now.
- * Confined to the stage's thread.
+ * What a repairing node knows about one peer: its response time, and its response to the current request. Confined to
+ * the repair stage's thread.
  */
 final class RepairPeer {
     /** Patience with a peer whose answers are fast, or that has never answered. */

@@ -23,8 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is intact in a folder that is being repaired, for peers that lack it, and what is said of the rest. Good until the next
- * change of the {@link Repair}; confined to its thread.
+ * Serves the intact parts of a data directory under repair to peers, and reports which parts are corrupt. It is valid
+ * until the {@link Repair} next changes the files, and is confined to the same thread.
  */
 public final class RepairSource {
     private final Disk disk;

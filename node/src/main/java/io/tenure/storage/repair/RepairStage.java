@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets what a damaged folder lacks from the peers, one after the other, until nothing is lacking. There is no core meanwhile: this
- * node neither votes nor promises nor acknowledges, and so can't speak as if the damaged entries were absent. It answers peers
- * that repair themselves, so that an intact copy of an entry is found wherever there is one.
+ * Fetches the data that a corrupt data directory lacks from one peer after another. The Raft core does not run
+ * meanwhile, so the node cannot vote, promise or acknowledge as if the corrupt entries had never existed. It also
+ * serves peers that are repairing, so that an intact copy of an entry is found wherever it is.
  *
- * <p>One request is under way at a time. It is given as long as the peer's answers take; a peer that helps is asked on, and a
- * snapshot goes on where it was even if an answer is lost. Peers that can't be reached are waited for, for ever; when all have
- * answered and none can help, this throws {@link StorageException}.
+ * <p>One request is in flight at a time, with a timeout that adapts to the peer. A peer that helps is asked again, and
+ * a snapshot transfer resumes after a lost response. The stage waits indefinitely for unreachable peers. If all peers
+ * have responded and none can help, it throws {@link StorageException}.
  */
 public final class RepairStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(RepairStage.class);

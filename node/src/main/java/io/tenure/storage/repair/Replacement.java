@@ -11,13 +11,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An entry of a peer that takes the place of a damaged one.
+ * An entry from a peer that replaces a corrupt one.
  *
- * @param entry with the tags that its record had, if that could be found out
- * @param mark of its record
- * @param checksum of its record
- * @param endOffset log-wide, where its line ends
- * @param proven whether a checksum of this folder says that it is what stood here
+ * @param entry the entry, with the tags of its original index record if they could be recovered
+ * @param mark the last synced index in its record
+ * @param checksum the checksum of its record
+ * @param endOffset the log-wide offset at which its line ends
+ * @param proven whether a local checksum confirms that it equals the original entry
  */
 record Replacement(Entry entry, long mark, int checksum, long endOffset, boolean proven) {
     /** Marks tried for a record whose own is lost. */

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * What takes the place of damaged entries until their pair is written anew. There may be as many as a log file had lines: what
- * is more than a few thousand goes to temporary files, which a crash may leave and the next start deletes. Confined to one thread.
+ * Holds the replacements of corrupt entries until their segment is rewritten. There may be a whole segment of them, so
+ * all but a few thousand go to temporary files, which the next start deletes after a crash. Confined to one thread.
  */
 final class Replacements implements AutoCloseable {
     /** Position, length, checksum, session, number, mark, end, CRC32C of the line. */

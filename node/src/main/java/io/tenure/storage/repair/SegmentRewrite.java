@@ -12,9 +12,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a pair of log files anew, with replacements in the place of damaged entries and a chain of checksums without a
- * gap. Both files then wait, forced, for {@link LogDirectory#commitRewrite}: pairs that follow may have to go on from another
- * checksum, so that none may be there without the others.
+ * Rewrites a log segment with its corrupt entries replaced and an unbroken checksum chain. The new files are synced and
+ * then wait for {@link LogDirectory#commitRewrite}. The checksums of later segments may change too, so all rewritten
+ * segments must take effect together.
  */
 final class SegmentRewrite implements SegmentScan.Findings {
     private static final int TEXT_BYTES = 1 << 20;

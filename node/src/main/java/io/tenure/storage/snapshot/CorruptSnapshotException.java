@@ -1,6 +1,6 @@
 package io.tenure.storage.snapshot;
 
-/** A file is no whole, good snapshot. */
+/** A snapshot file is incomplete or corrupt. */
 public final class CorruptSnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

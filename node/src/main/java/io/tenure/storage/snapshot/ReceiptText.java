@@ -2,7 +2,7 @@ package io.tenure.storage.snapshot;
 
 import io.tenure.model.Receipt;
 
-/** A receipt as it follows the index of its request in a snapshot: {@code 17:n5}, {@code 18:l120}, {@code 19:u}, {@code 20:f}. */
+/** Formats and parses a snapshot's receipts, such as {@code 17:n5}, {@code 18:l120}, {@code 19:u}, {@code 20:f}. */
 final class ReceiptText {
     static final char START = ':';
 

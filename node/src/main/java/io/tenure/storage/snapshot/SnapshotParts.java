@@ -10,9 +10,9 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies the parts of a snapshot file by their checksums, a step ahead of who sends it to a peer; what the lines say is the
- * receiver's to judge. It may begin anywhere: what is before the first line that closes a part is then left to the receiver, too.
- * Confined to one thread.
+ * Verifies the checksums of a snapshot file's parts just before they are sent to a peer; the receiver validates the
+ * contents. It can start at any offset, and then leaves the first incomplete part to the receiver too. Confined to one
+ * thread.
  */
 public final class SnapshotParts {
     private static final int READ_BYTES = 64 << 10;

@@ -27,8 +27,8 @@ import java.util.zip.CRC32C;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Reads a snapshot file, part by part: a part is judged as a whole before anything of it is shown, and at most one is in
- * memory. Accepts exactly what {@link SnapshotWriter} writes. Confined to one thread.
+ * Reads a snapshot file with one part in memory at a time, and verifies each part before passing on its contents. It
+ * accepts exactly what {@link SnapshotWriter} writes. Confined to one thread.
  */
 public final class SnapshotReader implements AutoCloseable {
     private static final int READ_BYTES = 32 << 10;
@@ -40,7 +40,7 @@ public final class SnapshotReader implements AutoCloseable {
     private static final int VALUE_LINE_BYTES_MIN = "SET k v\n".length();
     private static final Pattern END_LINE = Pattern.compile(SnapshotWriter.END + "(\\d{1,18}) ");
 
-    /** Looks at nothing; for visitors that look at some of it. */
+    /** A visitor that ignores everything, for subclasses that need only some of the contents. */
     public static class Ignoring implements SnapshotVisitor {
         @Override
         public void begin(SnapshotHeader header) {}

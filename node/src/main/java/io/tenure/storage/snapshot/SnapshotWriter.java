@@ -17,14 +17,11 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Writes {@code snapshot.tmp}, which the journal adopts as the snapshot once it is finished: the sessions, the least
- * recently used first, then the values in the order of keys. Used on one thread, any, while the journal goes on with
- * its own work; the two share no state and no file.
+ * Writes {@code snapshot.tmp}, which the journal adopts when it is finished: first the sessions, least recently used
+ * first, then the values in key order. It runs on any one thread, and shares no state or file with the journal.
  *
- * <p>Bytes are written in pieces of {@value #PIECE_BYTES}, and forced after each, so that no force of the log has to
- * wait for a large one.
- *
- * <p>An error of the disk is final for this file only: close it and, later, begin a new one.
+ * <p>It syncs after every {@value #PIECE_BYTES} bytes, so that a log fsync never waits behind a large one. A disk error
+ * is fatal only for this file: close the writer and start a new snapshot later.
  */
 public final class SnapshotWriter implements AutoCloseable {
     /** Name of the file until it is adopted. */

@@ -13,8 +13,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Writes that the journal was given, and how far it has come with them. A full disk may stop it at any entry; it then goes on
- * from there: every step either changes nothing before it is done, or can be done again.
+ * Tracks the journal's progress through its pending writes, so that it can resume at any entry after the disk was full.
+ * Every step either changes nothing until it completes, or can be repeated.
  */
 final class Backlog {
     /** With less room than this, the log does not roll. */

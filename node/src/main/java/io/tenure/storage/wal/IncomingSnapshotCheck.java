@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Verifies a peer's snapshot while it arrives. To read all of it after the last piece would keep the log stage from votes and
- * promises for seconds. Damage is no rot of this disk: the bytes came like that. Confined to one thread.
+ * Verifies a peer's snapshot as it arrives, because reading it all at the end would block votes and promises for
+ * seconds. An error means that the received bytes were bad, not that this disk is corrupt. Confined to one thread.
  */
 final class IncomingSnapshotCheck extends SnapshotReader.Ignoring implements AutoCloseable {
     /** Less hardly holds a whole part. */

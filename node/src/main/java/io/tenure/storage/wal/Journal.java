@@ -26,10 +26,10 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A node's durable state: {@code logs.txt}, the write-ahead log that people read; {@code logs.idx}, what text can't carry;
- * {@code metadata.txt} (docs/internals/storage.md). Confined to one thread at a time.
+ * A node's durable state (docs/internals/storage.md): the human-readable write-ahead log {@code logs.txt}, its binary
+ * index {@code logs.idx}, and {@code metadata.txt}. Confined to one thread at a time.
  *
- * <p>Every error of the disk is final: it is thrown as {@link JournalFailure}, and so is every later call.
+ * <p>Any disk error other than a full disk is fatal: that call and all later ones throw {@link JournalFailure}.
  */
 public final class Journal implements AutoCloseable {
     private final LogDirectory folder;

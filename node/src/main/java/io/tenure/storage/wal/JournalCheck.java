@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads everything in a node's folder, by the same rules as recovery, and changes nothing. Meant for a node that is
- * stopped; of one that runs, the last lines may look torn.
+ * Verifies a whole data directory by the same rules as recovery, without changing it. It is meant for a stopped node;
+ * on a running one, the last lines may look like a torn write.
  */
 public final class JournalCheck {
     /** Damage beyond this many problems is not listed. */
@@ -40,10 +40,10 @@ public final class JournalCheck {
     private long mark;
 
     /**
-     * Something that is not as it was written.
+     * One case of corruption.
      *
-     * @param line counted from 1, 0 if it is about the file as a whole
-     * @param isMendedAtStart whether the next start mends it from what is left in the folder; recovery stops at all else
+     * @param line counted from 1; 0 if it concerns the whole file
+     * @param isMendedAtStart whether the next start repairs it from local data; any other problem stops recovery
      */
     public record Problem(String file, long line, String text, boolean isMendedAtStart) {
         @Override
@@ -53,14 +53,14 @@ public final class JournalCheck {
     }
 
     /**
-     * What a check found.
+     * The result of a check.
      *
-     * @param entries good entries
-     * @param terms number of different terms among them
-     * @param textBytes bytes of their lines
-     * @param mark index up to which entries are proven to have been forced
-     * @param problems damage; the first hundred
-     * @param notes what is worth knowing and no damage, such as a torn end
+     * @param entries the number of valid entries
+     * @param terms the number of different terms among them
+     * @param textBytes the size of their lines
+     * @param mark the index up to which entries are proven to have been synced
+     * @param problems the first hundred cases of corruption
+     * @param notes findings that are not corruption, such as a torn write at the end
      */
     public record Report(
             long entries, long terms, long textBytes, long mark, List<Problem> problems, List<String> notes) {

@@ -1,10 +1,10 @@
 package io.tenure.storage.wal;
 
 /**
- * Limits of a journal.
+ * The limits of a {@link Journal}.
  *
- * @param segmentBytes size of {@code logs.txt} past which it is rolled to {@code logs-<first index>.txt}
- * @param windowBytesMax bytes that committed entries which recovery leaves in the core's window take there; a MiB at most
+ * @param segmentBytes the size at which {@code logs.txt} is rolled to {@code logs-<first index>.txt}
+ * @param windowBytesMax the memory for committed entries that recovery leaves in the core's log; at most 1 MiB is used
  */
 public record JournalLimits(long segmentBytes, long windowBytesMax) {
     /** What a node uses unless its settings say otherwise. */

@@ -27,18 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovery (docs/internals/storage.md), in an order that can be interrupted anywhere and start again:
+ * Recovers a journal at startup (docs/internals/storage.md). The steps can be interrupted anywhere and started again:
  *
  * <ol>
- *   <li>read the metadata; refuse a folder that is not ours;
- *   <li>go on with what broke off: the end of a repair, the installation of a snapshot, a roll;
- *   <li>read the snapshot, then every line, and find the highest proven mark; on rot stop, having changed nothing;
- *   <li>write the metadata: one boot more, and up to where tags are lost, before what shows that they were lost is gone;
- *   <li>cut the torn end of the text, rewrite what is above the mark, force: reading a line back does not prove that the
- *       disk has it, as a failed force leaves pages that look clean;
- *   <li>cut and rewrite the index likewise; or, if records were lost, make a new one and put it in the old one's place;
- *   <li>delete what a compaction, a snapshot or a transfer that broke off left;
- *   <li>force the folder and the data directory.
+ *   <li>Read the metadata, and refuse another node's directory.
+ *   <li>Finish an interrupted repair, snapshot installation or roll.
+ *   <li>Read the snapshot and the log, and find the last synced index. On corruption, stop without a change.
+ *   <li>Write the metadata: the new boot count, and up to where tags are lost, before the evidence of that is gone.
+ *   <li>Truncate a torn write, rewrite the text after the last synced index, and fsync. Reading a line back does not
+ *       prove that it is on disk, because a failed fsync leaves pages that look clean.
+ *   <li>Do the same for the index file, or rebuild and replace it if records were lost.
+ *   <li>Delete the leftovers of an interrupted compaction, snapshot or transfer.
+ *   <li>Sync the data directory and its parent.
  * </ol>
  */
 final class JournalRecovery {

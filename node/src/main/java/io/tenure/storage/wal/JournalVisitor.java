@@ -6,8 +6,8 @@ import io.tenure.model.SnapshotVisitor;
 import io.tenure.raft.Entry;
 
 /**
- * Sees what a journal holds while it is opened: the snapshot if there is one, then the entries after it, in order. Who
- * ignores the snapshot must know that there is none.
+ * Receives a journal's contents while it is opened: the snapshot if there is one, then the later entries in order. A
+ * visitor may ignore the snapshot only if it knows that there is none.
  */
 @FunctionalInterface
 public interface JournalVisitor extends SnapshotVisitor {

@@ -19,8 +19,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The pairs of files of an open journal, of which the last one is written to: where each entry lies, and the steps that
- * move that. Nothing here is retried, and after an error nothing is known.
+ * The log segments of an open journal, of which the last is written to. It locates entries, and appends, truncates,
+ * rolls and drops segments. It retries nothing, and its state is undefined after an error.
  */
 public final class LogFiles implements AutoCloseable {
     private final Disk disk;

@@ -7,18 +7,17 @@ import io.tenure.raft.RaftLog;
 import java.util.List;
 
 /**
- * What a journal held when it was opened.
+ * The state that a journal held when it was opened.
  *
- * @param hardState term at least that of the last entry
- * @param commitIndex entries up to here are known to be committed; later ones may be as well
- * @param log all entries after its base; committed ones past the window's limit are on disk only
- * @param snapshot position of the last entry that the snapshot includes, {@link EntryId#NONE} if there is no snapshot; at
- *     least the log's base
- * @param tagsLostUpTo last index whose session and number were lost in a power failure, here or where the snapshot comes
- *     from, now or earlier; 0 if none
- * @param bootCount how often the folder was opened, this time included
- * @param incarnation drawn when the folder was made, never 0
- * @param peers the folder and boot count that each peer was last seen with
+ * @param hardState its term is at least that of the last entry
+ * @param commitIndex the entries up to here are known to be committed; later ones may be too
+ * @param log all entries after its base; committed ones beyond the memory limit are only on disk
+ * @param snapshot the snapshot's last entry, at least the log's base; {@link EntryId#NONE} if there is no snapshot
+ * @param tagsLostUpTo the last index whose request ID was ever lost in a power failure, here or on the node that wrote
+ *     the snapshot; 0 if none
+ * @param bootCount how often the data directory was opened, including this time
+ * @param incarnation the random ID of the data directory, never 0
+ * @param peers each peer's last known data directory and boot
  */
 public record Recovery(
         HardState hardState,

@@ -15,12 +15,12 @@ import java.nio.file.FileSystemException;
 import java.util.random.RandomGenerator;
 
 /**
- * Has a stopped node begin anew: as a member that holds nothing and knows that it has forgotten its votes, promises and
- * acknowledgements (docs/internals/lease.md, 7.2). The new folder is made beside the old one, which is then kept under another name; a crash
- * at any point leaves the old folder, the new one, or none, and beginning again is right in all three cases.
+ * Resets a stopped node to an empty member that knows it has lost its votes, promises and acknowledgements
+ * (docs/internals/lease.md, 7.2). The new data directory is created next to the old one, which is renamed and kept. A
+ * crash leaves the old directory, the new one or none, and the reset can be repeated in each case.
  *
- * <p>A folder that can't have another name, as a disk is mounted there or the data directory is somebody else's, or that should not,
- * as it is a link to another disk, stays where it is: its files go into one inside it, once its metadata says that the node rejoins.
+ * <p>A directory stays in place if it is a mount point, a symbolic link, or in a parent that is not writable. Its
+ * metadata is then marked as rejoining first, and its files are moved into a subdirectory.
  */
 public final class Rejoin {
     private static final int COPY_BYTES = 64 << 10;

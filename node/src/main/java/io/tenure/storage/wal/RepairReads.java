@@ -6,7 +6,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.format.EntryReader;
 
-/** Reads what peers with damaged files want. Confined to the log stage's thread. */
+/** Reads the entries and snapshot chunks that repairing peers request. Confined to the log stage's thread. */
 final class RepairReads {
     private static final int BYTES_MAX = 256 << 10;
 

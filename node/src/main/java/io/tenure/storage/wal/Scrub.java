@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads a running node's files, a piece at a time, so that rot is found before it is needed: both copies of the metadata, the
- * snapshot, the rolled pairs, and the current one up to the mark, the commit length that the metadata notes; what is above
- * that, recovery judges. Changes nothing, and shares nothing with the {@link Journal} but the files, which that may roll, cut,
- * delete or replace meanwhile: entries up to the mark never change in place, and something is called damaged only if it is so
- * twice in files that bear their names both times. Confined to one thread, any.
+ * Verifies a running node's files in small steps, to find corruption before the data is needed. It reads both metadata
+ * copies, the snapshot, the rolled segments, and the active segment up to the commit index in the metadata.
+ *
+ * <p>It changes nothing, and shares only the files with the {@link Journal}, which may roll, truncate, delete or
+ * replace them meanwhile. Committed entries never change in place, and corruption is reported only if it is seen twice
+ * with no rename in between. Confined to any one thread.
  */
 public final class Scrub implements AutoCloseable {
     /** What a step counts for at least, so that many small ones are paced, too. */

@@ -12,8 +12,8 @@ import io.tenure.storage.format.StorageException;
 import java.io.IOException;
 
 /**
- * Verifies the entries of a pair of log files, of the current one up to the mark, a piece at a time, by the checksums that every
- * reader of entries goes by; the journal may go on writing behind them, and rename the files. Confined to one thread.
+ * Verifies the checksums of one log segment in small steps; in the active segment, only up to a given index. The
+ * journal may append to the files or rename them meanwhile. Confined to one thread.
  */
 final class SegmentScrub implements AutoCloseable {
     private final String name;

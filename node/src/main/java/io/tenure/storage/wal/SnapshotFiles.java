@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot files of an open journal: {@code snapshot.txt}, which counts; {@code snapshot.tmp}, which a
- * {@link SnapshotWriter} fills; {@code snapshot.in}, which comes from a peer.
+ * Manages the snapshot files of an open journal: the current {@code snapshot.txt}, the {@code snapshot.tmp} that a
+ * {@link SnapshotWriter} fills, and the {@code snapshot.in} that is received from a peer.
  */
 public final class SnapshotFiles implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotFiles.class);

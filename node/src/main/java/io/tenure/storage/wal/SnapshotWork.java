@@ -11,8 +11,8 @@ import io.tenure.stage.Stage;
 import java.util.function.Consumer;
 
 /**
- * What the log stage does for snapshots: adopts those that this node has written, and compacts the log behind them; reads
- * pieces for followers; keeps and verifies the pieces that a leader sends. Confined to the log stage's thread.
+ * The log stage's work on snapshots. It adopts those that this node has written and compacts the log, reads chunks for
+ * followers, and stores and verifies chunks from the leader. Confined to the log stage's thread.
  */
 final class SnapshotWork {
     /** Log kept for a peer that is being sent a snapshot, besides what is kept anyway. */

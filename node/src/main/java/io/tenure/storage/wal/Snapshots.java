@@ -10,7 +10,7 @@ import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 
-/** The snapshot of a node's folder, for those who neither own the journal nor write a snapshot. Any thread. */
+/** Reads a data directory's current snapshot without the journal. Any thread may call it. */
 public final class Snapshots {
     private Snapshots() {}
 

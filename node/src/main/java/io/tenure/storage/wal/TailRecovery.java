@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What recovery does about the end of the current pair: cuts what is torn, and writes again what is not known to be on
- * disk. Reading a line back does not prove that the disk has it, as a failed force leaves pages that look clean.
+ * Recovers the end of the active segment: it truncates a torn write and rewrites what may not be synced. Reading a line
+ * back does not prove that it is on disk, because a failed fsync leaves pages that look clean.
  */
 final class TailRecovery {
     private static final int CHUNK_BYTES = 1 << 20;

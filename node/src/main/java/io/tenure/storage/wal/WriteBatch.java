@@ -8,9 +8,7 @@ import io.tenure.storage.format.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * Entries gathered for one write: their lines and their records, each in one direct buffer that is used again and again.
- */
+/** Collects entries for one write, in two reusable direct buffers: one for lines, one for index records. */
 final class WriteBatch {
     private static final int TEXT_BYTES_INITIAL = 64 << 10;
     private static final int TEXT_BYTES_MAX = 8 << 20;
