@@ -9,7 +9,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.storage.entry.Format;
 
-/** Judges who says hello, at either port. A refusal says why, for the logs of both sides. */
+/** Validates handshakes on the peer and client ports. A refusal gives its reason, for the logs of both sides. */
 public final class HandshakeValidator {
     private final NodeIdentity self;
 

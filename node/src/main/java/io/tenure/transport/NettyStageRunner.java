@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives one {@link Stage} its turns on a Netty event loop: when its bell rings, at most one turn being under way or
- * ahead, and when it wants to be woken. Made before its stage, because the inboxes of the stage need the bell; rings
- * before {@link #start} are not lost. Any thread may ring, start and stop.
+ * Runs one {@link Stage} on a Netty event loop, when it is woken or its timer is due. At most one turn is running or
+ * queued. The runner is created before its stage, whose inboxes need it; wake-ups before {@link #start} are not lost.
+ * Any thread may wake, start and stop it.
  */
 public final class NettyStageRunner implements Wakeable {
     /** Of a stage that has work left after each; after so many short turns the loop polls its sockets. */
@@ -88,7 +88,7 @@ public final class NettyStageRunner implements Wakeable {
         if (!running) {
             return;
         }
-        // Before the work: what is put in from now on rings again.
+        // Before the work, so that anything queued from now on wakes the stage again.
         wakeupFlag.answer();
         try {
             if (stage.doWork() > 0) {

@@ -4,9 +4,7 @@ import io.tenure.stage.Clock;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
-/**
- * Lines that somebody else can cause at will: a few a minute, then a count of those left out. Confined to one thread.
- */
+/** Rate-limits log lines that others can trigger at will, and counts the rest. Confined to one thread. */
 public final class RateLimitedLog {
     private static final int LINES_MAX = 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);

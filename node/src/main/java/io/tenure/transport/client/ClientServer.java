@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes connections of clients and brings the {@link ClientGateway} their requests. A client is not read from while the
- * gateway has no room for it, or while it does not read what it was answered.
+ * Accepts client connections and passes their requests to the {@link ClientGateway}. It stops reading from a client
+ * while the gateway has no capacity for it, or while the client does not read its responses.
  */
 public final class ClientServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientServer.class);

@@ -3,13 +3,13 @@ package io.tenure.transport.client;
 import io.tenure.protocol.Limits;
 
 /**
- * Bounds of the {@link ClientServer}.
+ * The limits of the {@link ClientServer}.
  *
- * @param connectionsMax one more is refused in the handshake
- * @param keyBytesMax longest key, in bytes of UTF-8, as told to clients
- * @param valueBytesMax longest value, in bytes of UTF-8; bounds the frames that are accepted
- * @param unreadBytesMax answers that a client leaves unread before its connection is closed
- * @param handshakeMillisMax time for a client to say who it is
+ * @param connectionsMax further connections are refused in the handshake
+ * @param keyBytesMax the longest key, as reported to clients
+ * @param valueBytesMax the longest value, which also limits the size of accepted frames
+ * @param unreadBytesMax how much of its responses a client may leave unread before its connection is closed
+ * @param handshakeMillisMax the time that a client has to send its handshake
  */
 public record ClientServerLimits(
         int connectionsMax, int keyBytesMax, int valueBytesMax, long unreadBytesMax, long handshakeMillisMax) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Entries in a row as one text with tags beside it, and back. Entries that lie one after the other in an array leave as
- * one slice of it; what arrives becomes entries over the arrays it came in.
+ * Encodes consecutive entries as one text with separate tags, and decodes them. Entries that are adjacent in an array
+ * are sent as one slice of it, and decoded entries refer to the arrays in which they arrived.
  */
 final class BatchCodec {
     private static final byte[] NO_OP = "NO-OP ".getBytes(StandardCharsets.US_ASCII);

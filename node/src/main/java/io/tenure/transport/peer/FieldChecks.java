@@ -4,7 +4,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 
-/** What every field of a peer's message must satisfy; a complaint names the message, the field and what is allowed. */
+/** Range checks for the fields of peer messages. An error names the message, the field and the allowed values. */
 final class FieldChecks {
     /** Indexes stay below it, so that nobody's sums overflow. */
     private static final long INDEX_MAX = Long.MAX_VALUE / 2;

@@ -7,7 +7,7 @@ import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RepairReply;
 import io.tenure.storage.entry.Format;
 
-/** The {@link Format} that a peer must read to be sent a frame: an older program would store and acknowledge a line that it can't apply. */
+/** Finds the {@link Format} that a frame requires. An older peer would acknowledge entries that it cannot apply. */
 final class FrameFormat {
     private FrameFormat() {}
 

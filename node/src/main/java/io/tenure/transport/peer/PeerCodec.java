@@ -29,9 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What peers send each other as the frames of {@code peer.proto}, and back. Text of entries is carried, never encoded again.
- * Whatever is decoded is checked in full: a message that the core gets is one that a correct peer could have sent. Any
- * thread decodes, one at a time encodes.
+ * Converts peer messages to and from the frames of {@code peer.proto}. The text of entries is never encoded again.
+ * Decoding validates everything, so the core gets only messages that a correct peer could have sent. Any thread may
+ * decode, but only one at a time may encode.
  */
 public final class PeerCodec {
     private final int self;

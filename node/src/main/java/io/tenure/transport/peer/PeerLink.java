@@ -40,7 +40,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connection to one peer, made again whenever it breaks. Event loop only, but for what says otherwise. */
+/** The reconnecting outgoing connection to one peer. Confined to the event loop, except where noted. */
 final class PeerLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerLink.class);
     private static final int BACKOFF_DOUBLINGS_MAX = 16;

@@ -3,13 +3,12 @@ package io.tenure.transport.peer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds of {@link PeerLinks}.
+ * The limits of {@link PeerLinks}.
  *
- * @param queueBytesMax bytes handed over and not yet taken by the kernel, for each peer; beyond it messages are dropped
- * @param reconnectMillisMin first pause before another attempt to connect; doubles with each
- * @param reconnectMillisMax longest pause
- * @param connectMillisMax time for an attempt, and for bytes sent to be acknowledged by the other kernel (where the
- *     platform can tell) before the connection counts as dead
+ * @param queueBytesMax the bytes per peer that the kernel has not accepted yet; further messages are dropped
+ * @param reconnectMillisMin the first delay before reconnecting, which doubles with each attempt
+ * @param reconnectMillisMax the longest such delay
+ * @param connectMillisMax the timeout for connecting and, where the platform supports it, for TCP acknowledgements
  */
 public record PeerLinkLimits(int queueBytesMax, int reconnectMillisMin, int reconnectMillisMax, int connectMillisMax) {
     /** Room for messages without entries when the queue is full, so that load does not stop heartbeats and votes. */
@@ -18,7 +17,6 @@ public record PeerLinkLimits(int queueBytesMax, int reconnectMillisMin, int reco
     /** Up to this size a message may use the reserve. */
     static final int SMALL_BYTES_MAX = 1024;
 
-    /** Checks that they make sense. */
     public PeerLinkLimits {
         if (queueBytesMax < 1 || reconnectMillisMin < 1 || connectMillisMax < 1) {
             throw new IllegalArgumentException("limits must be at least 1");

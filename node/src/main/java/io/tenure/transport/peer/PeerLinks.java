@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * The way to the peers: one outgoing connection to each, kept up, with everything this node tells that peer on it
- * (replies to its messages, too). What doesn't fit the queue is dropped.
+ * Keeps one outgoing connection to each peer, which carries all messages to that peer, including replies. A message
+ * that does not fit the queue is dropped.
  *
- * <p>{@link #send} and {@link #flush} belong to the raft agent's thread. If that is the event loop itself, a flush writes at
- * once; if not, it hands all messages of the turn to the event loop in one task.
+ * <p>Only the Raft agent's thread may call {@link #send} and {@link #flush}. If that is the event loop, a flush writes
+ * at once; otherwise it passes all messages of the turn to the event loop in one task.
  */
 public final class PeerLinks implements PeerSender {
     private final EventLoop loop;

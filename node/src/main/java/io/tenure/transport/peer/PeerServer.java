@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes connections of peers, and what they send, to the core's inbox. A peer has one connection here, the newest; this
- * node's own messages to it travel on {@link PeerLinks}. What a peer sends beyond its share of the inbox is dropped, as Raft
- * allows.
+ * Accepts connections from peers and passes their messages to the core's inbox. Only a peer's newest connection is
+ * kept, and this node's own messages use {@link PeerLinks}. Messages beyond a peer's share of the inbox are dropped,
+ * which Raft tolerates.
  */
 public final class PeerServer {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerServer.class);

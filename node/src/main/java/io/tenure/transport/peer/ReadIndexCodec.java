@@ -17,7 +17,7 @@ import io.tenure.raft.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What lets followers answer reads, and pings, which look like it; as frames and back, as {@link PeerCodec}. */
+/** The part of {@link PeerCodec} for follower reads, and for pings, which use the same frames. */
 final class ReadIndexCodec {
     private static final long NANOS_PER_MICRO = 1000;
 

@@ -9,7 +9,7 @@ import io.tenure.protocol.proto.TimeoutNow;
 import io.tenure.raft.Message;
 import io.tenure.raft.lease.Release;
 
-/** What ends leases before their time, as frames and back; as {@link PeerCodec}. */
+/** The part of {@link PeerCodec} for the messages that end a lease early. */
 final class ReleaseCodec {
     private ReleaseCodec() {}
 

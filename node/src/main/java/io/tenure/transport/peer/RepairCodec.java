@@ -10,7 +10,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
 import java.util.List;
 
-/** {@link PeerCodec} for the repair of damaged files. Without state; any thread. */
+/** The part of {@link PeerCodec} for repair messages. It is stateless and thread-safe. */
 final class RepairCodec {
     private RepairCodec() {}
 

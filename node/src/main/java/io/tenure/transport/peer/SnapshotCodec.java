@@ -7,7 +7,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.SnapshotChunk;
 
-/** {@link PeerCodec} for pieces of snapshots. Without state; any thread. */
+/** The part of {@link PeerCodec} for snapshot chunks. It is stateless and thread-safe. */
 final class SnapshotCodec {
     private SnapshotCodec() {}
 
