@@ -1,5 +1,5 @@
 /**
- * Faults on real node processes under load: signals, links, files and disks, drawn from a seed, and what clients and logs
- * tell of them.
+ * Injects faults into real node processes under load: signals, and network, file and disk faults, all chosen from a
+ * seed. It then checks what the clients saw and what the logs contain.
  */
 package io.tenure.bench.fault.chaos;

@@ -1,2 +1,2 @@
-/** Random and mutated frames at the ports of running nodes, and what the nodes are like afterwards. */
+/** Fuzzes the ports of running nodes with random and mutated frames, and then checks the nodes' health. */
 package io.tenure.bench.fault.ports;

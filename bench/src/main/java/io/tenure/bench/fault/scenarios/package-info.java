@@ -1,5 +1,5 @@
 /**
- * The six situations by which the assignment is judged, played with real node processes: for a test with short timings,
- * and for a person with those of the assignment.
+ * Runs the six scenarios of the course assignment on real node processes: with short timings in tests, and with the
+ * assignment's timings for a demonstration.
  */
 package io.tenure.bench.fault.scenarios;

@@ -1,2 +1,2 @@
-/** Counters, locks, transactions and compare-and-set on real processes, and the checks of what their clients were told. */
+/** Runs counters, locks, transactions and compare-and-set on real processes, and checks the clients' results. */
 package io.tenure.bench.fault.transactions;

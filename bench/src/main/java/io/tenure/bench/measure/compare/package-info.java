@@ -1,6 +1,6 @@
 /**
- * Tenure beside other systems: the same load on each, one after the other and again, in one run. Every system's nodes are
- * processes, and so is its client: a {@link Driver} that carries out the orders of a {@link Comparison}. Nothing here knows
- * the other systems; they are in a program of their own, {@code peers.jar}, which tells how they are started.
+ * Compares Tenure with other systems by running the same load on each, alternately, in one run. Nodes and clients are
+ * separate processes; each client is a {@link Driver} that a {@link Comparison} controls. The code that starts the
+ * other systems is not here, but in {@code peers.jar}.
  */
 package io.tenure.bench.measure.compare;

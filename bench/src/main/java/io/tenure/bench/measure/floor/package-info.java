@@ -1,2 +1,2 @@
-/** What no store can be faster than: an echo through the same frames and SDK, and bare forces of the same disk. */
+/** Measures lower bounds for latency: an echo through the same frames and SDK, and bare fsyncs on the same disk. */
 package io.tenure.bench.measure.floor;

@@ -1,5 +1,5 @@
 /**
- * A cluster across regions, measured from each of them: on this machine behind an emulated network
- * ({@link io.tenure.bench.measure.geo.Wan}), or on hosts. Every figure is held against what the distances allow.
+ * Measures a multi-region cluster from each region, on real hosts or on an emulated network
+ * ({@link io.tenure.bench.measure.geo.Wan}). Each result is compared with the lower bound that the distances set.
  */
 package io.tenure.bench.measure.geo;

@@ -1,2 +1,2 @@
-/** Tenure's Redis port beside Redis itself, under one load generator that speaks their protocol. */
+/** Compares Tenure's Redis port with Redis itself, using the same RESP load generator for both. */
 package io.tenure.bench.measure.redis;
