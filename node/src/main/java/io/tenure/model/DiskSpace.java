@@ -28,14 +28,9 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
         return !isFull() && usableBytes - reserveBytes < wayOutBytes;
     }
 
-    /** What can be used up before it is tight. */
-    public long spareBytes() {
-        return usableBytes - reserveBytes - TIGHT_TIMES * wayOutBytes;
-    }
-
     /** Of no meaning if it is full. */
     public DiskRoom room() {
-        boolean isTight = !isFull() && spareBytes() < 0;
+        boolean isTight = !isFull() && usableBytes - reserveBytes < TIGHT_TIMES * wayOutBytes;
         return isScarce() ? DiskRoom.SCARCE : isTight ? DiskRoom.TIGHT : DiskRoom.PLENTY;
     }
 

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Watches whether the log stage's disk is full, that is, has less room left than the reserve. The reserve is for term,
- * votes, leases and what was accepted before. Looks after every group, unless there was far more room a moment ago;
- * and even if nothing is written, as others use the disk, too: every {@value #LOOK_MILLIS} ms while there is room, every
+ * votes, leases and what was accepted before. It checks after every batch of writes. Other programs use the disk
+ * too, so it also checks while nothing is written: every {@value #LOOK_MILLIS} ms while there is room, every
  * {@value #FULL_LOOK_MILLIS} ms while there is none. Confined to the log stage's thread.
  */
 public final class DiskWatch {
@@ -23,11 +23,6 @@ public final class DiskWatch {
 
     /** Longest time between two looks at a full disk: often, as writes wait for room. */
     public static final long FULL_LOOK_MILLIS = 100;
-
-    /** So much room beyond all that is kept is not used up in so short a time, for which a group is no cause to look. */
-    static final long AMPLE_BYTES = 1L << 30;
-
-    static final long AMPLE_MILLIS = 50;
 
     private final Disk disk;
     private final String folder;
@@ -39,7 +34,6 @@ public final class DiskWatch {
     private boolean full;
     private DiskRoom room = DiskRoom.PLENTY;
     private long lookAtNanos = Stage.NEVER;
-    private long ampleUntilNanos;
 
     /**
      * Makes it for the disk that {@code folder} is on, which exists by the first look.
@@ -71,7 +65,7 @@ public final class DiskWatch {
      */
     void look(boolean wrote, boolean refused, boolean isFreeing) {
         long now = clock.nanoTime();
-        boolean due = !looked || (wrote && now - ampleUntilNanos >= 0) || (refused && !full) || now - lookAtNanos >= 0;
+        boolean due = !looked || wrote || (refused && !full) || now - lookAtNanos >= 0;
         if (!due) {
             return;
         }
@@ -83,8 +77,6 @@ public final class DiskWatch {
             listener.accept(space);
         }
         full = space.isFull();
-        ampleUntilNanos = now + (space.spareBytes() > AMPLE_BYTES ? TimeUnit.MILLISECONDS.toNanos(AMPLE_MILLIS) : 0);
-
         lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(isShort() ? FULL_LOOK_MILLIS : LOOK_MILLIS);
     }
 
