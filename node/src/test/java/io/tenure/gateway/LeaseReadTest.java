@@ -21,6 +21,7 @@ class LeaseReadTest {
     private Lease published = lease(4, 0, END_NANOS, 10);
     private long nowNanos;
     private long appliedIndex = 10;
+    private long transactionMark;
     private final Map<String, String> map = new HashMap<>(Map.of("x", "old"));
     private final LeaseRead read = new LeaseRead(
             () -> published,
@@ -28,6 +29,11 @@ class LeaseReadTest {
                 @Override
                 public long appliedIndex() {
                     return appliedIndex;
+                }
+
+                @Override
+                public long transactionMark() {
+                    return transactionMark;
                 }
 
                 @Override
@@ -100,6 +106,15 @@ class LeaseReadTest {
         assertThat(read("x")).isFalse();
 
         appliedIndex = 10;
+        assertThat(read("x")).isTrue();
+    }
+
+    @Test
+    void nothingIsReadWhileATransactionIsHalfApplied() {
+        transactionMark++;
+        assertThat(read("x")).isFalse();
+
+        transactionMark++;
         assertThat(read("x")).isTrue();
     }
 

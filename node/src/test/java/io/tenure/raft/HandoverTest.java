@@ -206,6 +206,17 @@ final class HandoverTest {
                 .contains(new Message.LeaseRelease(0, new Release(0, 0, 1)));
     }
 
+    /** It still serves lease reads while it brings a successor up to date. */
+    @Test
+    void aLeaderThatStopsReleasesNothingWhileItHasALease() {
+        TestNode stopping = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
+        Peers.ackLast(stopping, 1);
+        stopping.propose("k", "v");
+        stopping.turn(new Input.Stop(Tuning.nanos(100)));
+        assertThat(stopping.isLeased()).isTrue();
+        assertThat(stopping.sentOf(Message.LeaseRelease.class)).isEmpty();
+    }
+
     @Test
     void whoStopsStandsNoMore() {
         TestNode follower = cluster.node(1);
@@ -248,6 +259,16 @@ final class HandoverTest {
         next.receive(0, release);
 
         assertThat(next.fate(write)).isEqualTo("READY");
+    }
+
+    @Test
+    void aRestartedNodeDoesNotReleaseTheLeaseThatItHasWonSince() {
+        TestNode restarted = TestNode.of(0, Tuning.of(3)).with(new HardState(3, 0, 0), 0);
+        Peers.ackLast(Peers.elect(restarted, 1), 1);
+        assertThat(restarted.isLeased()).isTrue();
+        restarted.turn(new Input.LinkUp(2));
+        assertThat(restarted.sentTo(2, Message.LeaseRelease.class))
+                .containsExactly(new Message.LeaseRelease(4, new Release(0, 3, Release.ALL_EPOCHS)));
     }
 
     @Test

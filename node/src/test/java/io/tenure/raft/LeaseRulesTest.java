@@ -3,6 +3,7 @@ package io.tenure.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.raft.lease.ClockDrift;
+import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.OldLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -220,6 +221,18 @@ final class LeaseRulesTest {
         leader.receive(1, Peers.ack(second));
         leader.receive(1, Peers.ack(first));
         assertThat(leader.usableLease().endNanos()).isEqualTo(secondSentAt + leader.leaseNanos());
+    }
+
+    /** Adaptive timing can lengthen the lease while a heartbeat that asked for the old length is in flight. */
+    @Test
+    void aResponseGrantsTheLengthThatItsRequestAskedFor() {
+        ClockDrift drift = new ClockDrift(0.01);
+        LeaderLease lease = new LeaderLease(3, 0, drift, 100, 16);
+        long shorter = lease.seqFor(0, 100);
+        long now = Tuning.nanos(10);
+        lease.seqFor(now, 1_000);
+        lease.onReply(1, shorter, true);
+        assertThat(lease.endNanos(now, -1)).isEqualTo(drift.trustedNanos(100));
     }
 
     /** What counts is the majority-th newest of the acknowledged send times, this node's own being now. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLease;
+import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -46,13 +47,24 @@ final class LimboTest {
         assertThat(isOtherKeyInLimboAfter("v".repeat(300 << 10))).isTrue();
     }
 
+    @Test
+    void everyKeyOfATransactionIsInLimbo() {
+        Lease.Limbo limbo = limboAfterTransaction("v");
+        assertThat(limbo.contains(KeyHash.of("a"))).isTrue();
+        assertThat(limbo.contains(KeyHash.of("b"))).isTrue();
+    }
+
     private static boolean isOtherKeyInLimboAfter(String value) {
+        return limboAfterTransaction(value).contains(Lines.hash("other"));
+    }
+
+    private static Lease.Limbo limboAfterTransaction(String value) {
         byte[] line = ("TXN DEL a SET b " + value + " 1\n").getBytes(StandardCharsets.UTF_8);
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.with(new HardState(1, -1, 0), 0, TaggedLines.one(1, Entry.MANY_KEYS, 1, 1, line, 0, line.length));
         TestNode leader = Peers.elect(node, 1, LEASE_OF_2);
         Peers.ackLast(leader, 1);
-        return leader.usableLease().limbo().contains(Lines.hash("other"));
+        return leader.usableLease().limbo();
     }
 
     /** One round of heartbeats gives a new leader its own lease, by which it reads what is not in limbo, long before it may commit. */
@@ -73,6 +85,18 @@ final class LimboTest {
         assertThat(leader.usableLease().limbo().isEmpty()).isTrue();
         assertThat(leader.usableLease().readIndexFloor()).isEqualTo(5);
         assertThat(leader.appliedLines()).hasSize(5);
+    }
+
+    /** The previous leader may have committed more than this one knows, and a follower's read does not consider limbo. */
+    @Test
+    void aWaitingLeaderConfirmsNoCommitIndexToFollowers() {
+        TestNode leader = ledWithOldEntries(Tuning.of(3));
+        leader.receive(1, new Message.ReadIndex(2, 7));
+        assertThat(leader.sentOf(Message.ReadIndexReply.class)).isEmpty();
+
+        leader.advanceMillis(300);
+        Peers.ackLast(leader, 1);
+        assertThat(leader.sentOf(Message.ReadIndexReply.class)).containsExactly(new Message.ReadIndexReply(2, 7, 5));
     }
 
     /** Clients that ask a new leader before its first round is over are served by it, too, but for keys in limbo. */

@@ -151,6 +151,38 @@ final class PaperTest {
                 .containsExactly(false, true);
     }
 
+    /** Another candidate of the same term may still be asking for votes when the voter's own timer fires. */
+    @Test
+    void oneVoteATermAlsoAfterAnElectionTimeout() {
+        TestNode voter = TestNode.of(0, Tuning.of(3));
+        voter.receive(1, Peers.requestVote(2, EMPTY));
+        voter.advanceMillis(5_000);
+        voter.receive(2, Peers.requestVote(2, EMPTY));
+        assertThat(voter.takeSent(Message.RequestVoteReply.class))
+                .extracting(Message.RequestVoteReply::granted)
+                .containsExactly(true, false);
+    }
+
+    /** 5.2: two halves of a cluster could each elect a leader. */
+    @Test
+    void halfOfTheVotesElectNobody() {
+        TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(4)), 1, 2);
+        candidate.receive(1, Peers.vote(0, true));
+        assertThat(candidate.isLeader()).isFalse();
+        candidate.receive(2, Peers.vote(0, true));
+        assertThat(candidate.isLeader()).isTrue();
+    }
+
+    /** 5.3: the other half would know nothing of the entry. */
+    @Test
+    void anEntryOnHalfOfTheMembersIsNotCommitted() {
+        TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(4)), 1, 2);
+        Peers.ackLast(leader, 1);
+        assertThat(leader.raft().commitIndex()).isZero();
+        Peers.ackLast(leader, 2);
+        assertThat(leader.raft().commitIndex()).isEqualTo(1);
+    }
+
     /**
      * 5.2: "If the leader's term (included in its RPC) is at least as large as the candidate's current term, then the candidate
      * recognizes the leader as legitimate and returns to follower state. If the term in the RPC is smaller than the candidate's

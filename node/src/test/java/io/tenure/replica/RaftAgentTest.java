@@ -192,6 +192,17 @@ final class RaftAgentTest {
         assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
     }
 
+    /** The request may have arrived during the pause, and cluster time will count the pause. */
+    @Test
+    void aTtlStartsAfterAPauseWithinTheTurn() {
+        lead();
+        Expiry expiry = new Expiry(agent.raft(), store.deadlines(), clock::get, null, input -> {});
+        expiry.beginTurn(clock.get());
+        clock.addAndGet(500_000_000);
+
+        assertThat(expiry.arrivalMillis()).isGreaterThan(agent.raft().timeMillis() + 500);
+    }
+
     @Test
     void aLargeValueIsEncodedOverSeveralTurnsAndLaterWritesWaitForIt() {
         lead();

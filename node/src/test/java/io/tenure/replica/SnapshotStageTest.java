@@ -109,6 +109,14 @@ final class SnapshotStageTest {
         assertThat(nowNanos).isGreaterThan(VALUES * 3 / 2 * NANOS_A_VALUE);
     }
 
+    @Test
+    void theFileStatesTheRequestedIndex() throws IOException {
+        ask();
+        run(stage());
+        assertThat(Files.readString(folder.resolve("snapshot.tmp")).substring(0, 100))
+                .contains("last 7 2");
+    }
+
     /** Nothing is written, but whoever ordered it learns that it won't be. */
     @Test
     void whatTheApplierDeclinesIsToldAsGivenUp() throws IOException {

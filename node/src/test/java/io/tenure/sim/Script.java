@@ -279,6 +279,29 @@ enum Script {
     CONFLICT_AT_AN_OLD_LEADER(
             () -> Scenario.calm(3, 1000, Scenario.SMALL).clock(0, 0.1, 0.9), TransactionScripts::conflictAtAnOldLeader),
 
+    /** Two requests for the same lock reach the leader in one turn. */
+    TWO_LOCKS_IN_ONE_TURN(() -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::twoLocksInOneTurn),
+
+    /** The same with two compare-and-sets by revision. */
+    TWO_COMPARE_AND_SETS_IN_ONE_TURN(
+            () -> Scenario.calm(3, 1000, Scenario.SMALL), TransactionScripts::twoCompareAndSetsInOneTurn),
+
+    /** A compare-and-set is the first transaction of a cluster, so its key has no revision yet. */
+    COMPARE_AND_SET_BEFORE_THE_UPGRADE(
+            () -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::compareAndSetBeforeTheUpgrade),
+
+    /** A condition fails because of an entry that is not committed yet. */
+    CONFLICT_WITH_AN_UNCOMMITTED_ENTRY(
+            () -> Scenario.calm(3, 1000, Scenario.SMALL), TransactionScripts::conflictWithAnUncommittedEntry),
+
+    /** A leader's entries are replaced, and it evaluates a condition on their key in a later term. */
+    CONDITION_AFTER_A_TRUNCATION(
+            () -> Scenario.calm(3, 100, Scenario.SMALL), TransactionScripts::conditionAfterATruncation),
+
+    /** A follower that is cut off is asked for a linearizable scan. */
+    SCAN_AT_AN_ISOLATED_FOLLOWER(
+            () -> Scenario.calm(3, 1000, Scenario.SMALL), TransactionScripts::scanAtAnIsolatedFollower),
+
     /** A key expires though leaders keep changing. */
     EXPIRY_IN_A_RESTLESS_CLUSTER(() -> Scenario.calm(3, 100, Scenario.SMALL), ExpiryScripts::restlessCluster),
 

@@ -1,10 +1,13 @@
 package io.tenure.sim;
 
+import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 
@@ -89,6 +92,115 @@ final class TransactionScripts {
         expect(!ask(world, 0, lock(2)).hasTransaction(), "the old leader says that the lock is taken");
     }
 
+    /** Both requests are evaluated before the entry of the first one is in the log. */
+    static void twoLocksInOneTurn(World world) {
+        startInTheLatestFormat(world);
+        LateCopy first = send(world, 0, lock(1));
+        LateCopy second = send(world, 0, lock(2));
+        Script.await(world, "both have a response", () -> first.isAnswered() && second.isAnswered());
+        expect(first.answer().getTransaction().getHeld(), "the lock can't be taken");
+        expect(!second.answer().getTransaction().getHeld(), "the lock is taken twice");
+    }
+
+    /** Both requests arrive during a short pause of the leader. */
+    static void twoCompareAndSetsInOneTurn(World world) {
+        startInTheLatestFormat(world);
+        world.process(0).pause(20 * MILLI);
+        SimTransactions.Open first = setIfAbsent(world, "contested");
+        SimTransactions.Open second = setIfAbsent(world, "contested");
+        expect(succeeds(world, first) != succeeds(world, second), "exactly one compare-and-set must succeed");
+    }
+
+    /** Revision 0 means that a key is absent, but it is also what the store has for every key before the upgrade. */
+    static void compareAndSetBeforeTheUpgrade(World world) {
+        Script.startAndMeet0(world);
+        Script.await(world, "all have the key", () -> Script.committedEverywhere(world));
+        expect(!succeeds(world, setIfAbsent(world, "k0")), "an existing key counts as absent");
+    }
+
+    private static SimTransactions.Open setIfAbsent(World world, String name) {
+        ByteString key = SimTransactions.text(name);
+        return world.clients()
+                .get(0)
+                .transactions()
+                .send(TransactionRequest.newBuilder()
+                        .addConditions(KeyCondition.newBuilder().setKey(key).setRevision(0))
+                        .addSteps(KeyStep.newBuilder()
+                                .setKind(StepKind.SET)
+                                .setKey(key)
+                                .setValue(key))
+                        .build());
+    }
+
+    private static boolean succeeds(World world, SimTransactions.Open sent) {
+        Script.await(world, "the transaction has a result", () -> sent.result instanceof Result.Judged);
+        return ((Result.Judged) sent.result).reply().getHeld();
+    }
+
+    /** Node 0 keeps its lease but cannot replicate, so the entry that takes the lock may still be lost. */
+    static void conflictWithAnUncommittedEntry(World world) {
+        startInTheLatestFormat(world);
+        world.filter((from, to, message) -> !Script.hasEntries(message));
+        append(world, lock(1));
+        LateCopy second = send(world, 0, lock(2));
+        expect(!world.runUntil(second::isAnswered, 20 * MILLI), "a response depends on an uncommitted entry");
+        world.filter((from, to, message) -> true);
+        Script.await(world, "the second request has a response", second::isAnswered);
+    }
+
+    /** Node 0 evaluates a condition against its own entry, which the next leader replaces. Then node 0 leads again. */
+    static void conditionAfterATruncation(World world) {
+        startInTheLatestFormat(world);
+        long committed = Script.log(world, 0).lastIndex();
+        world.filter((from, to, message) -> from != 0 && to != 0);
+        // These put the lock's entry beyond the end of the later log, where applying never reaches it.
+        for (int number = 10; number < 20; number++) {
+            send(world, 0, step(StepKind.SET, 1, 1).toBuilder().setNumber(number));
+        }
+        Script.await(
+                world, "node 0 has ten more entries", () -> Script.log(world, 0).lastIndex() == committed + 10);
+        append(world, lock(1));
+        send(world, 0, lock(2));
+        Script.await(world, "another node leads", () -> Script.leads(world, 1) || Script.leads(world, 2));
+        int successor = Script.leads(world, 1) ? 1 : 2;
+        world.filter(Script.onlyElects(0));
+        Script.await(world, "the entries are replaced", () -> Script.committedEverywhere(world));
+        world.stop(successor, 1000 * MILLI);
+        Script.await(world, "node 0 leads again", () -> Script.leads(world, 0));
+        LateCopy again = send(world, 0, lock(3));
+        expect(
+                world.runUntil(again::isAnswered, 1000 * MILLI)
+                        && again.answer().getTransaction().getHeld(),
+                "a truncated entry still holds the lock");
+    }
+
+    /** The request carries a staleness bound, which only the mode BOUNDED may use. */
+    static void scanAtAnIsolatedFollower(World world) {
+        Script.startAndMeet0(world);
+        world.runUntil(() -> false, 1000 * MILLI);
+        world.filter((from, to, message) -> from != 2 && to != 2);
+        expect(isDone(world, StepKind.SET, 0, 1), "the key can't be written");
+        ScanRequest.Builder scan = ScanRequest.newBuilder().setLimit(10).setStalenessMillisMax(60_000);
+        LateCopy asked = new LateCopy();
+        asked.deliver(
+                world.process(2),
+                ClientRequest.newBuilder().setId(1).setScan(scan).build());
+        Script.await(world, "node 2 responds", asked::isAnswered);
+        expect(asked.answer().getOutcome() == Outcome.NOT_LEADER, "the response of node 2 is " + asked.answer());
+    }
+
+    private static void startInTheLatestFormat(World world) {
+        Script.startAndMeet0(world);
+        expect(isDone(world, StepKind.DELETE, 0, 0), "the format can't be upgraded");
+        Script.await(world, "all have the upgrade", () -> Script.committedEverywhere(world));
+    }
+
+    private static void append(World world, TransactionRequest.Builder request) {
+        long last = Script.log(world, 0).lastIndex();
+        send(world, 0, request);
+        Script.await(world, "node 0 has appended it", () -> Script.log(world, 0).lastIndex() > last);
+    }
+
     private static TransactionRequest.Builder lock(long number) {
         TransactionRequest set = step(StepKind.SET, 0, 1);
         return set.toBuilder()
@@ -99,6 +211,12 @@ final class TransactionScripts {
     }
 
     private static ClientReply ask(World world, int node, TransactionRequest.Builder request) {
+        LateCopy copy = send(world, node, request);
+        Script.await(world, "node " + node + " answers", copy::isAnswered);
+        return copy.answer();
+    }
+
+    private static LateCopy send(World world, int node, TransactionRequest.Builder request) {
         LateCopy copy = new LateCopy();
         copy.deliver(
                 world.process(node),
@@ -106,8 +224,7 @@ final class TransactionScripts {
                         .setId(1)
                         .setTransaction(request.setSession(SESSION))
                         .build());
-        Script.await(world, "node " + node + " answers", copy::isAnswered);
-        return copy.answer();
+        return copy;
     }
 
     private static void expect(boolean holds, String otherwise) {

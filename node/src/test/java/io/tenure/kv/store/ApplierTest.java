@@ -6,6 +6,8 @@ import io.tenure.model.ApplyBatch;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotRequest;
 import io.tenure.model.SnapshotTask;
+import io.tenure.model.SnapshotValues;
+import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.KeyValue;
@@ -42,10 +44,29 @@ final class ApplierTest {
         assertThat(found.get(3)).isEqualTo(new SnapshotTask.Decline(new EntryId(1, 1)));
     }
 
+    @Test
+    void aSnapshotIncludesTheEntriesOfItsOwnBatch() {
+        Inbox<ApplyBatch> batches = new Inbox<>(4, () -> {});
+        Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
+        Applier applier = new Applier(
+                new StateMachine(), () -> 0, batches, new Inbox<>(4, () -> {}), tasks, (index, entry, leader) -> {});
+        batches.offer(batch(1, LineEncoder.set("k", "v", 0, 0, 1)));
+        applier.doWork();
+
+        List<SnapshotTask> found = new ArrayList<>();
+        tasks.drain(found::add, 4);
+        SnapshotValues values = ((SnapshotTask.Write) found.get(0)).values();
+        assertThat(values.next()).isTrue();
+        assertThat(KeyValue.key(values.keyValue())).isEqualTo("k");
+    }
+
     private static ApplyBatch batch(long index) {
+        return batch(index, LineEncoder.noOp(1));
+    }
+
+    private static ApplyBatch batch(long index, Entry entry) {
         SnapshotRequest order = new SnapshotRequest(new SnapshotHeader(new EntryId(index, 1), 0, 0, 0), List.of());
-        return new ApplyBatch(
-                1, 0, true, index, null, List.of(LineEncoder.noOp(1)), order, List.of(), List.of(), List.of());
+        return new ApplyBatch(1, 0, true, index, null, List.of(entry), order, List.of(), List.of(), List.of());
     }
 
     @Test

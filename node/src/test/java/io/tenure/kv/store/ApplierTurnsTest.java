@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ApplyBatch;
+import io.tenure.model.KeyInterval;
 import io.tenure.model.Query;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
@@ -69,6 +70,20 @@ final class ApplierTurnsTest {
         finish();
         assertThat(KeyValue.deadlineMillis(store.read(bytes("k4"), 6).keyValue()))
                 .isEqualTo(900);
+    }
+
+    @Test
+    void aReverseScanStartsAtTheLastKey() {
+        List.of("a", "b", "c").forEach(key -> commit("SET " + key + " v 1"));
+        finish();
+        takeReplies();
+        Query scan = new Query.Scan(new KeyInterval(new byte[0], null), 2, true, false);
+        offer(lastIndex + 1, List.of(), List.of(), List.of(new ApplyBatch.Read(2, scan, lastIndex)));
+        finish();
+
+        assertThat(((Response.Page) takeReplies().get(0)).found())
+                .extracting(KeyValue::key)
+                .containsExactly("c", "b");
     }
 
     @Test

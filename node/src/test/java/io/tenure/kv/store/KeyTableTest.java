@@ -106,6 +106,21 @@ final class KeyTableTest {
         }
     }
 
+    /** Every third key is never overwritten, so each slab has records that cleaning must move. */
+    @Test
+    void cleaningKeepsEveryValue() {
+        KeyTable table = new KeyTable(new MemoryBounds(1 << 16, 1 << 20, 0), KeyHash::of);
+        for (int i = 0; i < 1500; i++) {
+            String key = i % 3 == 0 ? "kept" + i : "overwritten";
+            model.put(key, i + "v".repeat(100));
+            table.set(KeyHash.of(key), KeyValue.of(key, model.get(key)));
+            model.forEach(
+                    (each, value) -> assertThat(table.get(KeyHash.of(each), each.getBytes(StandardCharsets.UTF_8)))
+                            .isEqualTo(KeyValue.of(each, value)));
+        }
+        assertThat(table.heldBytes()).as("the overwritten records are freed").isLessThan(2 * table.dataBytes());
+    }
+
     private void takeOrLeaveAnImage(KeyTable table, Random random) {
         if (pasts.size() < 3) {
             pasts.add(new Past(table.image(), new HashMap<>(model)));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PendingStateTest {
@@ -70,6 +72,34 @@ final class PendingStateTest {
         applier.apply(1, List.of(log.entry(1), log.entry(2)));
         assertThat(pendingState.catchUp()).isTrue();
         assertThat(pendingState.valueLength(KEY)).isEqualTo(3);
+    }
+
+    @Test
+    void aRenewalThatIsNotAppliedYetKeepsAKeyFromExpiring() {
+        append("FORMAT 2 0", "SET k v UNTIL 900 0", "EXPIRE k 2000 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(pendingState.catchUp()).isTrue();
+
+        assertThat(pendingState.isOverdue(ByteString.copyFrom(KEY), 1999)).isFalse();
+        assertThat(pendingState.isOverdue(ByteString.copyFrom(KEY), 2000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"799, true", "800, false"})
+    void aKeyOutlastsOnlyWhatIsShorterThanItsRemainingTtl(long millis, boolean succeeds) throws TooLargeException {
+        append("FORMAT 2 0", "SET k v UNTIL 900 0");
+        applier.apply(1, List.of(log.entry(1), log.entry(2)));
+        assertThat(pendingState.catchUp()).isTrue();
+        TransactionRequest request = TransactionRequest.newBuilder()
+                .addConditions(KeyCondition.newBuilder()
+                        .setKey(ByteString.copyFrom(KEY))
+                        .setOutlastsMillis(millis))
+                .build();
+        TransactionEvaluator evaluator = new TransactionEvaluator(request, pendingState, 2000, 100);
+        budget.beginTurn();
+
+        assertThat(evaluator.proceed(budget)).isTrue();
+        assertThat(evaluator.verdict().held()).isEqualTo(succeeds);
     }
 
     @ParameterizedTest

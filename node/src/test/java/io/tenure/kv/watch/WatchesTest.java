@@ -146,6 +146,36 @@ final class WatchesTest implements Watcher {
         assertThat(told).containsExactly("1 up to 1", "3 up to 2");
     }
 
+    /** The eviction moves the change of "a" to a position that an earlier search has seen with another key. */
+    @Test
+    void aChangeIsFoundAfterOlderOnesWereEvicted() {
+        String large = "SET b " + "x".repeat(400_000);
+        List<String> lines = List.of(large, large, large, "SET a 1", large, large, large);
+        poll(0);
+        for (int i = 0; i < lines.size(); i++) {
+            feed.onApplied(i + 1, entries(lines.get(i)));
+            pass(0);
+            if (i == 2) {
+                poll(0);
+            }
+        }
+        pass(0);
+        told.clear();
+        poll(3);
+        pass(0);
+        assertThat(told).containsExactly("1 up to 7");
+    }
+
+    @Test
+    void aWatchThatWaitsForTheFilesDoesNotSkipWhatTheyHold() {
+        poll(0);
+        feed.onApplied(2, entries("SET b 1"));
+        pass(0);
+        assertThat(feed.takeQuestion()).isEqualTo(1);
+        pass(1);
+        assertThat(told).doesNotContain("0 up to 2").hasSize(1);
+    }
+
     @Test
     void whatMemoryHasLetGoIsReadOnceForAllWhoLackIt() {
         poll(0);

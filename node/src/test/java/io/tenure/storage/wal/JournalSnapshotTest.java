@@ -7,6 +7,7 @@ import static io.tenure.storage.wal.JournalFixture.set;
 import static io.tenure.storage.wal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.SessionRecord;
@@ -32,6 +33,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Snapshots of an open journal: adopted, compacted to, sent, received, installed, and what a start makes of them. */
 final class JournalSnapshotTest {
@@ -123,6 +126,26 @@ final class JournalSnapshotTest {
         assertThat(report.problems()).isEmpty();
         assertThat(report.entries()).isEqualTo(4);
         assertThat(report.notes()).anyMatch(note -> note.contains("snapshot.txt: 1 keys, up to entry 8 of term 1"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"VANISHES", "SURVIVES"})
+    void aPowerFailureDuringCompactionLosesNothing(CrashDisk.Unforced unforced) throws IOException {
+        journalOfTen().close();
+        boolean hasCrashed = true;
+        for (int calls = 1; hasCrashed; calls++) {
+            CrashDisk copy = disk.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(0));
+            Journal journal = JournalFixture.open(copy, LIMITS);
+            take(copy, 8, 1, "a");
+            journal.adoptSnapshot();
+            copy.crashAt = copy.calls + calls;
+            hasCrashed = catchThrowableOfType(CrashDisk.Crash.class, () -> journal.compact(100)) != null;
+
+            SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
+            Journal restarted = open(copy.afterCrash(unforced, new Random(0)), seen);
+            assertThat(seen.all).as("a crash at call %d", calls).contains("a=of 8");
+            assertThat(restarted.recovery().log().last()).isEqualTo(new EntryId(10, 2));
+        }
     }
 
     @Test

@@ -1,0 +1,102 @@
+package io.tenure.kv.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.storage.entry.KeyHash;
+import io.tenure.storage.entry.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The races that {@link ConcurrentStoreTest} meets by chance, played for every step of the reader. */
+final class InterleavedReadsTest {
+    private static final String NEW = "new".repeat(300);
+
+    @Test
+    void aReaderFindsItsKeyAlthoughTheBucketIsReplacedAndTheSlabIsReused() throws ReflectiveOperationException {
+        Interleaving.instrumented(MovedRecord.class);
+    }
+
+    @Test
+    void aSnapshotIgnoresAWriteToTheBucketThatItIsCopying() throws ReflectiveOperationException {
+        Interleaving.instrumented(WriteDuringCopy.class);
+    }
+
+    static final class MovedRecord implements Runnable {
+        @Override
+        public void run() {
+            // After some of these counts, a new slab has the number of the one that held the old value.
+            for (int overwrites = 1; overwrites <= 40; overwrites++) {
+                int steps = 0;
+                while (read(steps, overwrites)) {
+                    steps++;
+                }
+                assertThat(steps).isGreaterThan(3);
+            }
+        }
+
+        private static boolean read(int steps, int overwrites) {
+            KeyTable table = new KeyTable();
+            set(table, "first", "moves the key away from the start of its slab");
+            set(table, "k", "old");
+            Runnable reader = () -> {
+                byte[] found = table.get(KeyHash.of("k"), "k".getBytes(UTF_8));
+                assertThat(found == null ? "absent" : KeyValue.value(found))
+                        .as("%d overwrites after %d steps", overwrites, steps)
+                        .isIn("old", NEW);
+            };
+            return Interleaving.run(reader, steps, () -> {
+                replaceBucket(table);
+                delete(table, "first");
+                for (int i = 0; i < overwrites; i++) {
+                    set(table, "k", NEW);
+                }
+            });
+        }
+
+        private static void replaceBucket(KeyTable table) {
+            for (int i = 0; i < 50; i++) {
+                set(table, "other" + i, "");
+            }
+            for (int i = 0; i < 50; i++) {
+                delete(table, "other" + i);
+            }
+        }
+    }
+
+    static final class WriteDuringCopy implements Runnable {
+        @Override
+        public void run() {
+            int steps = 0;
+            while (copy(steps)) {
+                steps++;
+            }
+            assertThat(steps).isGreaterThan(1);
+        }
+
+        private static boolean copy(int steps) {
+            KeyTable table = new KeyTable();
+            set(table, "k", "old");
+            List<String> keys = new ArrayList<>();
+            try (KeyTable.Image image = table.image()) {
+                Runnable reader = () -> {
+                    for (long place : image.takeBucket()) {
+                        keys.add(KeyValue.key(image.key(place)));
+                    }
+                };
+                boolean hasWritten = Interleaving.run(reader, steps, () -> delete(table, "k"));
+                assertThat(keys).as("a delete after %d steps", steps).containsExactly("k");
+                return hasWritten;
+            }
+        }
+    }
+
+    private static void set(KeyTable table, String key, String value) {
+        table.set(KeyHash.of(key), KeyValue.of(key, value));
+    }
+
+    private static void delete(KeyTable table, String key) {
+        table.delete(KeyHash.of(key), key.getBytes(UTF_8));
+    }
+}
