@@ -17,7 +17,7 @@
 #
 # Exit code 0: nothing found; 1: an invariant is broken, with the way there; 2: bad arguments; 3: out of memory, of which it takes
 # two thirds of the machine's at most.
-# TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own (node/mutants.sh).
+# TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

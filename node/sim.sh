@@ -7,7 +7,7 @@
 #   node/sim.sh --script NAME                           a schedule written by hand (figure-8)
 #
 # Exit code 0: nothing found; 1: an invariant is broken or a node failed; 2: bad arguments.
-# TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own (node/mutants.sh).
+# TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own.
 # TENURE_SIM_JVM: one more option for the JVM. TENURE_SIM_MAIN: another class to run.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

@@ -78,7 +78,7 @@ final class KnownBugsTest {
     }
 
     private boolean exists(String name) {
-        if (name.endsWith(".patch")) {
+        if (name.endsWith(".mutant")) {
             return Files.exists(folder.resolve("mutants").resolve(name));
         }
         int dot = name.indexOf('.');

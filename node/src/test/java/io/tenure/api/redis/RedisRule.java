@@ -7,16 +7,14 @@ import static io.tenure.api.redis.Dialogue.playAtOnce;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.agrona.IoUtil;
 
-/** What clients of the Redis port rely on for their data. {@link RedisPortTest} checks each; {@code node/mutants.sh} runs {@link #main}. */
+/** What clients of the Redis port rely on for their data. {@link RedisPortTest} checks each. */
 enum RedisRule {
     /** EXEC does nothing if a watched key has changed or got a deadline, or if the WATCH has failed. */
     WATCH_GUARDS {
@@ -172,20 +170,5 @@ enum RedisRule {
         } catch (IOException e) {
             return e instanceof SocketTimeoutException ? "nothing" : CLOSED;
         }
-    }
-
-    /** Checks the one that is named. */
-    public static void main(String[] name) throws IOException {
-        Path folder = Files.createTempDirectory("redis-rule");
-        int exitCode = 0;
-        try (ClusterWithPorts cluster = new ClusterWithPorts(folder.resolve("shared"), 3, SETTINGS)) {
-            valueOf(name[0]).check(cluster, folder.resolve("own"));
-        } catch (AssertionError e) {
-            System.out.println("rule " + name[0] + ": VIOLATED RedisRule: " + e.getMessage());
-            exitCode = 1;
-        } finally {
-            IoUtil.delete(folder.toFile(), false);
-        }
-        System.exit(exitCode);
     }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * A few keys are overwritten while others come and go, so that the bucket is replaced and each slab's number given again within
- * microseconds: any reader that is held up in a read meets both. In a large table that is too rare to count on. node/mutants.sh runs this, too.
+ * microseconds: any reader that is held up in a read meets both. In a large table that is too rare to count on.
  */
 final class SmallTableStress {
     private static final int KEYS = 4;
@@ -19,17 +19,6 @@ final class SmallTableStress {
 
     private final KeyTable table = new KeyTable();
     private volatile boolean isOver;
-
-    /** As often as the argument says; exit code 1 if something is wrong. */
-    public static void main(String[] times) {
-        for (int left = Integer.parseInt(times[0]); left > 0; left--) {
-            String wrong = new SmallTableStress().run();
-            if (wrong != null) {
-                System.out.println("stress table: VIOLATED StoreIsCurrent: " + wrong);
-                System.exit(1);
-            }
-        }
-    }
 
     /** Returns what was wrong, or null. */
     String run() {

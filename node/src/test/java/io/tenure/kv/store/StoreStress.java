@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * One thread writes, others read, one writes snapshots. In round r the writer sets each of the first r * {@link #STEP} keys to r, so
  * an index says what every key must be at least, and what it is in a snapshot. Values have many lengths; meanwhile the table grows,
- * and slabs are cleaned and their numbers given again. node/mutants.sh runs this, too.
+ * and slabs are cleaned and their numbers given again.
  */
 final class StoreStress {
     private static final int STEP = 50;
@@ -29,17 +29,6 @@ final class StoreStress {
     private final AtomicReference<Ordered> ordered = new AtomicReference<>();
 
     private record Ordered(long index, SnapshotValues values) {}
-
-    /** Once, or as often as the argument says; exit code 1 if something is wrong. */
-    public static void main(String[] times) throws InterruptedException {
-        for (int left = times.length == 0 ? 1 : Integer.parseInt(times[0]); left > 0; left--) {
-            String wrong = new StoreStress().run();
-            if (wrong != null) {
-                System.out.println("stress store: VIOLATED StoreIsCurrent: " + wrong);
-                System.exit(1);
-            }
-        }
-    }
 
     /** Returns what was wrong, or null. */
     String run() throws InterruptedException {

@@ -19,15 +19,6 @@ public final class TransactionStress {
             new LeaseRead(() -> new Lease(1, 0, 1, 0, Lease.Limbo.NONE), store, () -> 0, KeyHash::of);
     private volatile boolean isWritten;
 
-    /** For planted bugs. */
-    public static void main(String[] args) {
-        String wrong = new TransactionStress().run();
-        if (wrong != null) {
-            System.out.println("stress transactions: VIOLATED TransactionsAreWhole: " + wrong);
-            System.exit(1);
-        }
-    }
-
     /** Returns what was wrong, or null. */
     String run() {
         CompletableFuture<String> reader =

@@ -33,15 +33,6 @@ public final class OldPeer {
 
     private OldPeer() {}
 
-    /** For planted bugs. */
-    public static void main(String[] args) throws IOException {
-        String wrong = run();
-        if (wrong != null) {
-            System.out.println("socket peer: VIOLATED OldPeersGetOldLines: " + wrong);
-            System.exit(1);
-        }
-    }
-
     /** Returns what was wrong, or null. */
     static String run() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
