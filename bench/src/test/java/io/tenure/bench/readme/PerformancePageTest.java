@@ -3,10 +3,12 @@ package io.tenure.bench.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The comparison in {@code docs/performance.md} has the figures of the committed report. */
@@ -15,8 +17,8 @@ final class PerformancePageTest {
 
     @Test
     void everyRowOfTheComparisonIsARowOfTheReport() throws IOException {
-        List<List<String>> report = table("bench/results/compare.md", "## Figures");
-        List<List<String>> page = table("docs/performance.md", "## Comparison with other systems");
+        List<List<String>> report = Readme.read("bench/results/compare.md").tableRows("## Figures");
+        List<List<String>> page = Readme.read("docs/performance.md").tableRows("## Comparison with other systems");
         List<String> systems = figures(page.get(0));
         List<Integer> columns = systems.stream().map(report.get(0)::indexOf).toList();
         assertThat(columns).as("the columns of %s in the report", systems).doesNotContain(-1);
@@ -34,20 +36,17 @@ final class PerformancePageTest {
         });
     }
 
-    private static List<String> figures(List<String> row) {
-        return row.subList(1, row.size());
+    @Test
+    void thePublishedReportsAndPicturesStayUnderAMegabyte() throws IOException {
+        try (Stream<Path> files = Files.walk(Readme.ROOT.resolve("bench/results"))) {
+            assertThat(files.filter(file -> file.toString().matches(".*\\.(md|png)"))
+                            .mapToLong(file -> file.toFile().length())
+                            .sum())
+                    .isBetween(1L, 1_000_000L);
+        }
     }
 
-    /** The cells of all tables in one section of a page. */
-    private static List<List<String>> table(String file, String heading) throws IOException {
-        return Readme.read(file).lines().stream()
-                .dropWhile(line -> !line.equals(heading))
-                .skip(1)
-                .takeWhile(line -> !line.startsWith("## "))
-                .filter(line -> line.startsWith("| "))
-                .map(line -> Arrays.stream(line.substring(1).split("\\|"))
-                        .map(String::strip)
-                        .toList())
-                .toList();
+    private static List<String> figures(List<String> row) {
+        return row.subList(1, row.size());
     }
 }

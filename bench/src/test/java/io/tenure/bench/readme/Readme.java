@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -80,6 +81,19 @@ public record Readme(List<String> lines) {
             }
         }
         return commands;
+    }
+
+    /** The cells of all tables in one section. */
+    List<List<String>> tableRows(String heading) {
+        return lines().stream()
+                .dropWhile(line -> !line.equals(heading))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
+                .filter(line -> line.startsWith("| "))
+                .map(line -> Arrays.stream(line.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList())
+                .toList();
     }
 
     private static boolean isOurs(String text) {

@@ -2,22 +2,22 @@ package io.tenure.bench.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
 final class ReadmeTest {
     private static final Path EXAMPLE = Path.of("client/src/test/java/io/tenure/client/SdkExample.java");
+
+    /** The README shows Tenure, the system with the highest write throughput, and etcd. */
+    private static final List<String> SYSTEMS = List.of("Tenure", "Aeron Cluster", "etcd");
 
     /** The body of its method, as deep as it stands there. */
     @Test
@@ -32,52 +32,41 @@ final class ReadmeTest {
                 .isEqualTo(body);
     }
 
-    /** Figures beside other systems come from nowhere but a committed run. */
+    /** The comparison with other systems has the figures of the committed report. */
     @Test
-    void figuresBesideOtherSystemsAreThoseOfTheResults() throws Exception {
-        JsonNode results = new ObjectMapper()
-                .readTree(Readme.ROOT.resolve("bench/results/compare.json").toFile());
-        List<String> titles = StreamSupport.stream(results.get("systems").spliterator(), false)
-                .filter(ReadmeTest::isInTable)
-                .map(system -> system.get("title").asText())
-                .toList();
+    void theComparisonHasTheFiguresOfTheReport() throws Exception {
+        List<List<String>> report = Readme.read("bench/results/compare.md").tableRows("## Figures");
         List<String> lines = Readme.read().lines();
-        int table = lines.indexOf("| | " + String.join(" | ", titles) + " |");
-        assertThat(table).as("the table of %s", titles).isPositive();
+        int table = lines.indexOf("| | " + String.join(" | ", SYSTEMS) + " |");
+        assertThat(table).as("the table of %s", SYSTEMS).isPositive();
+        UnaryOperator<String> same = UnaryOperator.identity();
         assertThat(lines.subList(table + 2, table + 8))
                 .containsExactly(
-                        "| SET/s, 1,024 in flight | " + medians(results, "W1024 SET/s", "%,.0f"),
-                        "| SET/s, 64 in flight | " + medians(results, "W64 SET/s", "%,.0f"),
-                        "| SET, one at a time, p50 | " + medians(results, "W1 p50, us", "%s ms"),
-                        "| SET, one at a time, p99 | " + medians(results, "W1 p99, us", "%s ms"),
-                        "| Linearizable GET/s, 64 in flight | " + medians(results, "R64 GET/s", "%,.0f"),
+                        "| SET/s, 1,024 in flight | " + cells(report, "W1024 SET/s", same),
+                        "| SET/s, 64 in flight | " + cells(report, "W64 SET/s", same),
+                        "| SET, one at a time, p50 | " + cells(report, "W1 p50, us", thousandth("ms")),
+                        "| SET, one at a time, p99 | " + cells(report, "W1 p99, us", thousandth("ms")),
+                        "| Linearizable GET/s, 64 in flight | " + cells(report, "R64 GET/s", same),
                         "| Longest outage after `kill -9` of the leader | "
-                                + medians(results, "longest gap after kill -9 of the leader, ms", "%s s"));
+                                + cells(report, "longest gap after kill -9 of the leader, ms", thousandth("s")));
     }
 
-    /** The README shows Tenure, the system with the highest write throughput, and etcd. */
-    private static boolean isInTable(JsonNode system) {
-        return List.of("tenure", "aeron", "etcd").contains(system.get("name").asText());
-    }
-
-    /** The cells of a row; with %s a thousandth of each figure, to two digits. */
-    private static String medians(JsonNode results, String label, String format) {
-        JsonNode row = StreamSupport.stream(results.get("rows").spliterator(), false)
-                .filter(each -> each.get("label").asText().equals(label))
+    private static String cells(List<List<String>> report, String label, UnaryOperator<String> format) {
+        List<String> row = report.stream()
+                .filter(each -> each.get(0).equals(label))
                 .findFirst()
                 .orElseThrow();
-        StringBuilder cells = new StringBuilder();
-        for (JsonNode system : results.get("systems")) {
-            JsonNode median = row.get("medians").get(system.get("name").asText());
-            if (isInTable(system)) {
-                double value = median.asDouble();
-                Object shown = format.startsWith("%s")
-                        ? new BigDecimal(value / 1000).round(new MathContext(2)).toPlainString()
-                        : value;
-                cells.append(String.format(Locale.ROOT, format, shown)).append(" | ");
-            }
-        }
-        return cells.toString().strip();
+        return SYSTEMS.stream()
+                .map(system -> format.apply(row.get(report.get(0).indexOf(system))))
+                .collect(Collectors.joining(" | ", "", " |"));
+    }
+
+    /** Converts a figure to the next larger unit, and rounds it to two digits. */
+    private static UnaryOperator<String> thousandth(String unit) {
+        return figure -> {
+            BigDecimal value = new BigDecimal(figure.replace(",", "")).movePointLeft(3);
+            return value.round(new MathContext(2)).toPlainString() + " " + unit;
+        };
     }
 
     @Test
