@@ -501,6 +501,8 @@
               <configuration>
                 <skip>${shade.skip}</skip>
                 <groups>slow</groups>
+                <!-- A class can have tests in both executions, and .ci/check-skips needs both reports. -->
+                <reportNameSuffix>slow</reportNameSuffix>
                 <argLine>-XX:+UseParallelGC ${slow.jvm} ${test.opens} ${test.jdk.flags}</argLine>
               </configuration>
             </execution>

@@ -29,8 +29,9 @@ final class ShellcheckTest {
                 "no shellcheck on this machine");
         List<String> command = new ArrayList<>(List.of("shellcheck", "-S", "warning", "-x", "-P", "."));
         try (Stream<Path> deploy = Files.walk(Readme.ROOT.resolve("deploy"));
-                Stream<Path> bench = Files.list(Readme.ROOT.resolve("bench"))) {
-            for (Path file : Stream.concat(deploy, bench)
+                Stream<Path> bench = Files.list(Readme.ROOT.resolve("bench"));
+                Stream<Path> ci = Files.list(Readme.ROOT.resolve(".ci"))) {
+            for (Path file : Stream.concat(deploy, Stream.concat(bench, ci))
                     .filter(Files::isRegularFile)
                     .filter(file -> !file.startsWith(Readme.ROOT.resolve("deploy/target")))
                     .sorted()
