@@ -74,6 +74,12 @@
       <artifactId>jline</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the listener that sends the logs of tests to files. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

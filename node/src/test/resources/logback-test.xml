@@ -1,4 +1,4 @@
-<!-- What the tests print: warnings, or what -Dtest.log=DEBUG asks for. -->
+<!-- Tests log warnings, or the level that -Dtest.log=DEBUG names. LogFileListener redirects the appender OUT to files. -->
 <configuration>
   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

@@ -216,7 +216,6 @@ final class RepairTest {
         int stride = Integer.getInteger("journal.flip.stride", 13);
         int flips = 0;
         int repaired = 0;
-        int cut = 0;
         for (String file : files(disk)) {
             int bits = disk.content(file).length * 8;
             for (int bit = 0; bit < bits; bit += stride) {
@@ -238,7 +237,6 @@ final class RepairTest {
                     assertThat(check(left, where)).as(where).isEqualTo(LAST);
                 } else {
                     long last = check(left, where);
-                    cut += last < LAST ? 1 : 0;
                     assertThat(last)
                             .as(where)
                             .isGreaterThanOrEqualTo(
@@ -246,7 +244,6 @@ final class RepairTest {
                 }
             }
         }
-        System.out.println(flips + " flips, " + repaired + " repaired, " + cut + " cut above the mark");
         assertThat(flips).isGreaterThan(1_000);
         assertThat(repaired).isGreaterThan(flips / 2);
     }
