@@ -85,7 +85,7 @@ final class HttpAvailabilityTest {
         RawHttp first = connect();
         connect();
 
-        assertThat(get("/")).startsWith("HTTP/1.1 503 ").contains("retry-after: 1", "limits.connectionsMax");
+        assertThat(get("/")).startsWith("HTTP/1.1 503 ").contains("retry-after: 1\r\n", "limits.connectionsMax");
         assertThat(get("/watch")).startsWith("HTTP/1.1 200 ").contains("text/event-stream", "event: trouble\nretry: ");
         assertThat(get("/metrics")).endsWith("up 1\n");
         assertThat(connect().send("GET /livez HTTP/1.1\r\n\r\n").readToEnd())

@@ -52,7 +52,7 @@ final class HttpPortTest {
         assertThat(cluster.log(cluster.leader())).noneMatch(entry -> entry.startsWith("FORMAT"));
         String written = ask("PUT", "/keys/first", "v");
         assertThat(written).matches("200 \\{'key':'first','revision':[1-9][0-9]*}");
-        assertThat(ask("GET", "/keys/first", "").replace("'value':'v',", "")).isEqualTo(written);
+        assertThat(ask("GET", "/keys/first", "")).isEqualTo(written.replace("'revision'", "'value':'v','revision'"));
     }
 
     @AfterAll
@@ -165,15 +165,15 @@ final class HttpPortTest {
     @Test
     void mistakesAreToldWithWhatIsRight() throws Exception {
         assertThat(ask("GET", "/keys?prefx=a", "")).startsWith("400 ").contains("'prefx'", "allowed: prefix");
-        assertThat(ask("GET", "/keys?limit=1001", "")).startsWith("400 ").contains("0..1000");
+        assertThat(ask("GET", "/keys?limit=1001", "")).startsWith("400 ").containsPattern("\\b0\\.\\.1000\\b");
         assertThat(ask("GET", "/keys?start=b&end=a", "")).startsWith("400 ");
         assertThat(ask("GET", "/watch?after=12", "")).startsWith("400 ").contains("not a watch position");
         assertThat(ask("PUT", "/keys/" + "k".repeat(4097), ""))
                 .startsWith("400 ")
-                .contains("4096");
+                .containsPattern("\\b4096\\b");
         assertThat(ask("PUT", "/keys/large", "v".repeat(1 << 20)))
                 .startsWith("413 ")
-                .contains("65536");
+                .containsPattern("\\b65536\\b");
         assertThat(ask("PUT", "/keys/part", "v", "Content-Range", "bytes 3-3/4"))
                 .startsWith("400 ");
         assertThat(ask("POST", "/keys/a", "")).startsWith("405 ");
@@ -295,7 +295,9 @@ final class HttpPortTest {
         ClusterWithPorts.await("a leader", () -> get(leader, "/leader").startsWith("200 "));
         assertThat(get(alone, "/readyz?verbose")).contains("[+]linearizable_read ok");
         assertThat(get(alone, "/leader")).isEqualTo("503 node " + leader + " leads");
-        assertThat(get(alone, "/status")).contains("\"role\":\"FOLLOWER\"", "\"leader\":" + leader);
+        assertThat(get(alone, "/status"))
+                .contains("\"role\":\"FOLLOWER\"")
+                .containsPattern("\"leader\":" + leader + "[,}]");
 
         List<Integer> others = List.of(3 - leader - alone, leader);
         others.forEach(cluster::stop);

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands over sockets, at a cluster of three. */
 @Tag("slow")
 final class RedisPortTest {
-    /** Commands with the beginnings of their answers. Each of them may stand in a transaction. */
+    /** Commands with their replies. Each of them may stand in a transaction. */
     private static final String STRINGS = """
             GET a | nil
             SET a 1 XX | nil
@@ -77,25 +77,25 @@ final class RedisPortTest {
             EXPIRE a 500 GT | :0
             EXPIRE a 2999 XX GT | :1
             SET a 5 KEEPTTL | +OK
-            TTL a | :29
+            TTL a | :<2900..2999>
             EXPIRE a 199 LT | :1
             GETEX a | "5"
-            PTTL a | :19
+            PTTL a | :<190000..199000>
             PERSIST a | :1
             PERSIST a | :0
             GETEX a EXAT 4102444850 | "5"
-            EXPIRETIME a | :41024448
+            EXPIRETIME a | :<4102444800..4102444899>
             SET a 6 | +OK
             TTL a | :-1
             PEXPIREAT a 1 | :1
             EXISTS a | :0
             SETEX a 100 me | +OK
             EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 799000 | :1
-            TTL a | :79
+            TTL a | :<790..799>
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
-            EVAL "return 1" 0 | -NOPERM Tenure runs no Lua
-            EVALSHA 0000 1 a me | -NOSCRIPT
+            EVAL "return 1" 0 | -NOPERM Tenure runs no Lua: <text>
+            EVALSHA 0000 1 a me | -NOSCRIPT No matching script. Please use EVAL.
             PING | +PONG
             """;
 
@@ -159,7 +159,7 @@ final class RedisPortTest {
         int linesBefore = cluster.log(cluster.leader()).size();
         play(client, "MULTI | +OK\n" + STRINGS.replaceAll(" \\| .*", " | +QUEUED"));
 
-        assertThat(client.call("EXEC")).containsSubsequence(column(STRINGS, 1));
+        play(client, "EXEC | [" + String.join(", ", column(STRINGS, 1)) + "]");
         assertThat(client.call("KEYS", "*")).isEqualTo("[\"n\", \"\377\0\"]");
         assertThat(cluster.client().getAll(List.of("n")).stream().map(Versioned::revision))
                 .containsExactly(linesBefore + 1L);
@@ -207,7 +207,7 @@ final class RedisPortTest {
 
         assertThat(client.read() + client.read()).isEqualTo(":0:1");
         for (int i = 0; i < 150; i++) {
-            assertThat(client.read()).hasSize(value.length() + 2);
+            assertThat(client.read()).isEqualTo('"' + value + '"');
         }
     }
 
@@ -233,9 +233,9 @@ final class RedisPortTest {
         play(client, """
                 DBSIZE | :2501
                 KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
-                SCAN 17 | -ERR invalid cursor
+                SCAN 17 | -ERR invalid cursor: <text>
                 SCAN 0 TYPE list | ["0", []]
-                MGET %1$s | -ERR a read of 2500 keys; at most 1000
+                MGET %1$s | -ERR a read of 2500 keys; at most 1000 are allowed
                 DEL absent %1$s | :2500
                 KEYS * | ["z"]
                 """.formatted(String.join(" ", keys)));
@@ -245,21 +245,21 @@ final class RedisPortTest {
     void whatClientsSendWhenTheyConnect() throws IOException {
         RespClient client = atFollower();
         playAtOnce(client, """
-                HELLO 4 | -NOPROTO
+                HELLO 4 | -NOPROTO unsupported protocol version
                 CONFIG GET appendonly | ["appendonly", "yes"]
                 SUBSCRIBE news | ["subscribe", "news", :1]
-                GET a | -ERR Can't execute 'get'
+                GET a | -ERR Can't execute 'get': <text>
                 UNSUBSCRIBE | ["unsubscribe", "news", :0]
-                HELLO 3 AUTH default any SETNAME app | {"server", "redis", "version", "7.2.0", "proto", :3, "id", :
+                HELLO 3 AUTH default any SETNAME app | {"server", "redis", "version", "7.2.0", "proto", :3, "id", :<1..999999>, "mode", "standalone", "role", "master", "modules", []}
                 CONFIG GET appendonly | {"appendonly", "yes"}
                 CLIENT GETNAME | "app"
-                CLIENT SETNAME "a b" | -ERR Client names
+                CLIENT SETNAME "a b" | -ERR Client names cannot contain spaces, newlines or special characters.
                 CLIENT MAINT_NOTIFICATIONS ON | -ERR unknown subcommand 'MAINT_NOTIFICATIONS'
-                "x\\r\\n+OK" | -ERR unknown command 'x??+OK'
+                "x\\r\\n+OK" | -ERR unknown command 'x??+OK'; <text>
                 SELECT 1 | -ERR DB index is out of range
                 SELECT 0 | +OK
-                INFO replication | "txt:# Replication
-                COMMAND INFO mset | [["mset", :-3, [+write], :1, :-1, :2,
+                INFO replication | "txt:# Replication<text>"
+                COMMAND INFO mset | [["mset", :-3, [+write], :1, :-1, :2, [], [], [], []]]
                 CLUSTER SLOTS | -ERR This instance has cluster support disabled
                 SET a 1 | +OK
                 WAIT 1 0 | :1
@@ -272,35 +272,41 @@ final class RedisPortTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT 1", "SELECT -1", "SELECT one", "SELECT", "SELECT 1 2"})
-    void afterAFailedSelectNoCommandTouchesKeys(String select) throws IOException {
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            SELECT 1   | DB index is out of range
+            SELECT -1  | DB index is out of range
+            SELECT one | value is not an integer or out of range
+            SELECT     | wrong number of arguments for 'select' command
+            SELECT 1 2 | wrong number of arguments for 'select' command
+            """)
+    void afterAFailedSelectNoCommandTouchesKeys(String select, String error) throws IOException {
         String script = """
                 SET a 1 | +OK
-                %s | -ERR
-                GET a | -NOPERM SELECT failed
-                SET a 2 | -NOPERM
-                DEL a | -NOPERM
-                FLUSHDB | -NOPERM
-                FLUSHALL | -NOPERM
-                KEYS * | -NOPERM
-                SCAN 0 | -NOPERM
-                DBSIZE | -NOPERM
-                EVALSHA 0000 1 a me | -NOPERM
-                WATCH a | -NOPERM
+                %s | -ERR %s
+                GET a | -NOPERM SELECT failed <text>
+                SET a 2 | -NOPERM SELECT failed <text>
+                DEL a | -NOPERM SELECT failed <text>
+                FLUSHDB | -NOPERM SELECT failed <text>
+                FLUSHALL | -NOPERM SELECT failed <text>
+                KEYS * | -NOPERM SELECT failed <text>
+                SCAN 0 | -NOPERM SELECT failed <text>
+                DBSIZE | -NOPERM SELECT failed <text>
+                EVALSHA 0000 1 a me | -NOPERM SELECT failed <text>
+                WATCH a | -NOPERM SELECT failed <text>
                 UNWATCH | +OK
                 PING | +PONG
-                HELLO 2 | ["server"
+                HELLO 2 | ["server", "redis", "version", "7.2.0", "proto", :2, "id", :<1..999999>, "mode", "<text>", "role", "master", "modules", []]
                 MULTI | +OK
-                SET a 2 | -NOPERM
+                SET a 2 | -NOPERM SELECT failed <text>
                 SELECT 0 | +QUEUED
-                EXEC | -EXECABORT
-                GET a | -NOPERM
+                EXEC | -EXECABORT Transaction discarded because of previous errors.
+                GET a | -NOPERM SELECT failed <text>
                 SELECT 0 | +OK
                 GET a | "1"
-                SELECT 1 | -ERR
+                SELECT 1 | -ERR DB index is out of range
                 RESET | +RESET
                 GET a | "1"
-                """.formatted(select);
+                """.formatted(select, error);
         play(connect(cluster.clusterPort(cluster.leader())), script);
         playAtOnce(atFollower(), script);
     }
@@ -315,8 +321,8 @@ final class RedisPortTest {
                 SET a 1 | +QUEUED
                 SELECT 1 | +QUEUED
                 SET a 2 | +QUEUED
-                EXEC | [+OK, -ERR DB index is out of range, -NOPERM SELECT failed
-                FLUSHDB | -NOPERM
+                EXEC | [+OK, -ERR DB index is out of range, -NOPERM SELECT failed <text>]
+                FLUSHDB | -NOPERM SELECT failed <text>
                 MULTI | +OK
                 SELECT 0 | +QUEUED
                 GET a | +QUEUED
@@ -337,20 +343,26 @@ final class RedisPortTest {
                 EVAL "%s" 1 a me | +QUEUED
                 SELECT 1 | +QUEUED
                 """.formatted(other);
-        String exists = "SCRIPT EXISTS %s %s | "
-                .formatted(
-                        Sha1.of(script.getBytes(StandardCharsets.UTF_8)),
-                        Sha1.of(other.getBytes(StandardCharsets.UTF_8)));
+        String hash = Sha1.of(script.getBytes(StandardCharsets.UTF_8));
+        String exists = "SCRIPT EXISTS %s %s | ".formatted(hash, Sha1.of(other.getBytes(StandardCharsets.UTF_8)));
         String unchanged = "CLIENT GETNAME | nil\nSET w 1 | +OK\n" + exists + "[:1, :0]";
         RespClient client = atFollower();
-        play(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"");
+        play(client, "SCRIPT FLUSH | +OK\nSCRIPT LOAD \"" + script + "\" | \"" + hash + '"');
 
         playAtOnce(client, "WATCH w | +OK\nSET w 1 | +OK\n" + queue + "EXEC | nil\n" + unchanged);
-        playAtOnce(client, queue + "CLIENT LIST | +QUEUED\nEXEC | -EXECABORT\n" + unchanged);
         playAtOnce(
                 client,
-                queue + "SELECT 0 | +QUEUED\nGET " + "k".repeat(4097) + " | +QUEUED\nEXEC | -ERR\n" + unchanged);
-        playAtOnce(client, queue + "EXEC | [+OK\nCLIENT GETNAME | \"changed\"\n" + exists + "[:0, :1]");
+                queue + "CLIENT LIST | +QUEUED\nEXEC | -EXECABORT Transaction discarded because of: <text>\n"
+                        + unchanged);
+        playAtOnce(
+                client,
+                queue + "SELECT 0 | +QUEUED\nGET " + "k".repeat(4097)
+                        + " | +QUEUED\nEXEC | -ERR step 2: a key of 4097 bytes; at most 4096 are allowed\n"
+                        + unchanged);
+        playAtOnce(
+                client,
+                queue + "EXEC | [+OK, +OK, +OK, :0, -ERR DB index is out of range]\nCLIENT GETNAME | \"changed\"\n"
+                        + exists + "[:0, :1]");
     }
 
     @Test
@@ -361,7 +373,7 @@ final class RedisPortTest {
         RespClient client = connect(cluster.clusterPort(cluster.leader()));
         assertThat(client.call("CLIENT", "LIST", "ID", id, "0"))
                 .startsWith("\"id=" + id + " ")
-                .containsOnlyOnce("addr=127.0.0.1:" + cluster.clusterPort(cluster.leader()));
+                .containsOnlyOnce("addr=127.0.0.1:" + cluster.clusterPort(cluster.leader()) + " ");
         assertThat(client.call("CLIENT", "LIST", "TYPE", "pubsub"))
                 .contains("flags=P")
                 .doesNotContain("flags=N");
@@ -373,21 +385,21 @@ final class RedisPortTest {
                 CLIENT LIST TYPE other | -ERR Unknown client type 'other'
                 CLIENT LIST ID x | -ERR Invalid client ID
                 CLIENT LIST other | -ERR syntax error
-                CLIENT ID x | -ERR wrong number of arguments for 'client|id'
-                CLIENT GETNAME x | -ERR wrong number
-                CLIENT INFO x | -ERR wrong number
-                CLIENT CAPA | -ERR wrong number
-                CLUSTER SLOTS x | -ERR wrong number
-                COMMAND COUNT x | -ERR wrong number
+                CLIENT ID x | -ERR wrong number of arguments for 'client|id' command
+                CLIENT GETNAME x | -ERR wrong number of arguments for 'client|getname' command
+                CLIENT INFO x | -ERR wrong number of arguments for 'client|info' command
+                CLIENT CAPA | -ERR wrong number of arguments for 'client|capa' command
+                CLUSTER SLOTS x | -ERR wrong number of arguments for 'cluster|slots' command
+                COMMAND COUNT x | -ERR wrong number of arguments for 'command|count' command
                 COMMAND LIST x | -ERR syntax error
                 COMMAND LIST FILTERBY PATTERN CL* | ["client", "cluster"]
                 COMMAND LIST FILTERBY MODULE json | []
-                COMMAND LIST FILTERBY ACLCAT read | -ERR Tenure has no ACL categories
+                COMMAND LIST FILTERBY ACLCAT read | -ERR Tenure has no ACL categories; filter by PATTERN
                 CONFIG GET %s? | []
-                SCRIPT FLUSH x | -ERR SCRIPT FLUSH
+                SCRIPT FLUSH x | -ERR SCRIPT FLUSH takes only the option SYNC or ASYNC
                 SCRIPT FLUSH ASYNC | +OK
-                SCRIPT EXISTS | -ERR wrong number
-                SCRIPT LOAD "return 1" | -NOPERM Tenure runs no Lua
+                SCRIPT EXISTS | -ERR wrong number of arguments for 'script|exists' command
+                SCRIPT LOAD "return 1" | -NOPERM Tenure runs no Lua: <text>
                 SET a 1 IFEQ 2 IFEQ 3 | -ERR syntax error
                 """.formatted("*".repeat(128) + "x"));
     }
@@ -472,20 +484,23 @@ final class RedisPortTest {
         int leader = cluster.leader();
         RespClient client = connect(cluster.clusterPort(follower));
         cluster.client().set("a", "1");
+        ClusterWithPorts.await(
+                "the follower knows all nodes",
+                () -> client.call("CLUSTER", "SLOTS").split("\"127\\.", -1).length >= 4);
         play(client, """
                 SET a 2 | -MOVED 15495 127.0.0.1:%1$d
                 GET a | -MOVED 15495 127.0.0.1:%1$d
-                CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d,
-                ROLE | ["slave", "127.0.0.1", :%1$d
+                CLUSTER SLOTS | [[:0, :16383, ["127.0.0.1", :%1$d, "<text>", []], %2$s, %2$s]]
+                ROLE | ["slave", "127.0.0.1", :%1$d, "connected", :<1..999999>]
                 READONLY | +OK
                 MGET a | ["1"]
-                DEL a | -MOVED
-                """.formatted(cluster.clusterPort(leader)));
+                DEL a | -MOVED 15495 127.0.0.1:%1$d
+                """.formatted(cluster.clusterPort(leader), "[\"127.0.0.1\", :<1024..65535>, \"<text>\", []]"));
         play(atFollower(), "CLIENT CAPA redirect | +OK\nDEL a | -REDIRECT 127.0.0.1:" + cluster.redisPort(leader));
 
         cluster.client().transfer(follower);
 
-        play(client, "SET a 2 | +OK\nROLE | [\"master\"");
+        play(client, "SET a 2 | +OK\nROLE | [\"master\", :<1..999999>, []]");
         RespClient atOld = connect(cluster.clusterPort(leader));
         ClusterWithPorts.await("MOVED", () -> atOld.call("GET", "a").endsWith(":" + cluster.clusterPort(follower)));
     }
@@ -499,7 +514,7 @@ final class RedisPortTest {
                     SET b 2 | +OK
                     TTL a | :-1
                     EXISTS a b c | :2
-                    INCR a | -ERR deletes, conditions, counters
+                    INCR a | -ERR deletes, conditions, counters, <text>
                     GET b | "2"
                     """);
             assertThat(old.log(0)).containsExactly("NO-OP 0", "SET a 1 0", "SET b 2 0");

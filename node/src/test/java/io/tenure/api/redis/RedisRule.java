@@ -25,7 +25,7 @@ enum RedisRule {
                 for (String change : List.of("SET w 1 | +OK", "SET w 1 | +OK", "EXPIRE w 100 | :1", "DEL w | :1")) {
                     play(client, "WATCH w | +OK");
                     play(other, change);
-                    playAtOnce(client, "INCR before | :\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
+                    playAtOnce(client, "INCR before | :<1..4>\nMULTI | +OK\nINCR n | +QUEUED\nEXEC | nil\nGET n | nil");
                 }
                 String tooMany = IntStream.range(0, 501).mapToObj(i -> "k" + i).collect(Collectors.joining(" "));
                 playAtOnce(client, """
@@ -38,14 +38,14 @@ enum RedisRule {
                         SET w 2 | +OK
                         MULTI | +OK
                         EXEC | nil
-                        WATCH %s | -ERR at most 500 keys
+                        WATCH %s | -ERR at most 500 keys can be watched
                         MULTI | +OK
                         INCR n | +QUEUED
                         EXEC | nil
                         MULTI | +OK
                         INCR n | +QUEUED
-                        LPUSH list 1 | -ERR unknown command 'LPUSH'
-                        EXEC | -EXECABORT
+                        LPUSH list 1 | -ERR unknown command 'LPUSH'; <text>
+                        EXEC | -EXECABORT Transaction discarded because of previous errors.
                         MGET n before | ["1", "4"]
                         """.formatted(tooMany));
             }
@@ -75,9 +75,9 @@ enum RedisRule {
                 client.call("SET", "large", "v".repeat(64 << 10));
                 playAtOnce(client, """
                         INCR n | :1
-                        APPEND large v | -ERR the value would have 65537 bytes
+                        APPEND large v | -ERR the value would have 65537 bytes; at most 65536 are allowed
                         INCR n | :2
-                        SET %s v | -ERR key of 4097 bytes
+                        SET %s v | -ERR key of 4097 bytes: the limit is 4096
                         INCR n | :3
                         """.formatted("k".repeat(4097)));
             }
@@ -90,7 +90,7 @@ enum RedisRule {
         void check(ClusterWithPorts cluster, Path scratch) throws IOException {
             try (RespClient client = atFollower(cluster)) {
                 client.send("POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET a 1\r\n");
-                expect(client.read(), "-ERR this is the Redis port", "POST");
+                expect(client.read(), "-ERR this is the Redis port, not the HTTP port", "POST");
                 expect(answerOrClosed(client), CLOSED, "what follows POST");
                 expect(cluster.client().get("a").orElse("absent"), "absent", "its key");
             }
@@ -106,7 +106,7 @@ enum RedisRule {
                 play(client, "SET a 1 | +OK");
                 // Within its lease the leader appends it, and can't commit it.
                 cluster.stop(cluster.follower());
-                play(client, "SET a 2 | -UNKNOWN may or may not\nPING | +PONG");
+                play(client, "SET a 2 | -UNKNOWN may or may not have taken effect; <text>\nPING | +PONG");
             }
         }
     },
@@ -123,13 +123,13 @@ enum RedisRule {
                 List<CompletableFuture<Integer>> counts = new ArrayList<>();
                 for (int i = 0; i < CLIENTS; i++) {
                     RespClient client = new RespClient(cluster.redisPort(follower));
-                    play(client, "INCR n | :\n".repeat(BEFORE_STOP));
+                    play(client, ("INCR n | :<1.." + Integer.MAX_VALUE + ">\n").repeat(BEFORE_STOP));
                     counts.add(CompletableFuture.supplyAsync(() -> count(client), task -> new Thread(task).start()));
                 }
                 cluster.stop(follower);
                 int told = CLIENTS * BEFORE_STOP
                         + counts.stream().mapToInt(CompletableFuture::join).sum();
-                expect(cluster.client().get("n").orElseThrow() + " done", told + " done", "INCR");
+                expect(cluster.client().get("n").orElseThrow(), Integer.toString(told), "INCR");
             }
         }
 
