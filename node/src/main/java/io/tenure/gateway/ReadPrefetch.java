@@ -5,7 +5,10 @@ import io.tenure.protocol.GetsAhead;
 import io.tenure.storage.entry.KeyHash;
 import org.agrona.DirectBuffer;
 
-/** Has the store load what reads that have come together will look at; one by one, that wait is a third of each. Network thread. */
+/**
+ * Loads the store's memory for several keys into the CPU cache at once, so that their lookups do not each wait for it. {@link GetsAhead}
+ * states the gain. Confined to the network thread.
+ */
 final class ReadPrefetch implements GetsAhead.Listener {
     private final StoreReader store;
     private final long[] keyHashes = new long[GetsAhead.COUNT_MAX];

@@ -3,7 +3,10 @@ package io.tenure.server.warmup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.config.Settings;
+import io.tenure.gateway.GatewayMeter.ReadEnd;
+import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Parameters;
+import io.tenure.replica.Replica;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** It ends, whatever the timing, having seen a leader for each that went. */
+/** A node only logs a warm-up that fails, and never notices one that misses the code it should run. */
 final class JitWarmupTest {
     @TempDir
     Path folder;
@@ -20,12 +23,22 @@ final class JitWarmupTest {
     @ParameterizedTest
     @ValueSource(strings = {"lan", "geo", "assignment", "assignment\nheartbeatMillis: 5"})
     void everyLeaderIsFollowedByAnother(String profile) throws Exception {
-        assertThat(new ElectionWarmup(parameters(profile)).play()).isEqualTo(61);
+        List<Integer> leaders = new ElectionWarmup(parameters(profile)).play();
+
+        assertThat(leaders).hasSize(61);
+        for (int i = 1; i < leaders.size(); i++) {
+            assertThat(leaders.get(i)).as("leader %d of %s", i, leaders).isNotEqualTo(leaders.get(i - 1));
+        }
     }
 
     @Test
-    void everyRequestIsServed() {
-        assertThat(new ServingWarmup().play()).isEqualTo(1 + 2 * 30 * 32);
+    void writesAreAppliedAndReadsAreServedUnderTheLease() {
+        Replica replica = new ServingWarmup().play();
+
+        assertThat(replica.store().appliedIndex()).isGreaterThanOrEqualTo(30 * 32);
+        assertThat(replica.store().get("key31")).isEqualTo("v".repeat(100));
+        assertThat(replica.gateway().meter().reads(ReadMode.LEASE, ReadEnd.AT_ONCE))
+                .isEqualTo(30 * 32);
     }
 
     private Parameters parameters(String profile) throws Exception {
