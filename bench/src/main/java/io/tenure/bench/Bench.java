@@ -16,6 +16,7 @@ import io.tenure.bench.measure.EchoCommand;
 import io.tenure.bench.measure.IdleCommand;
 import io.tenure.bench.measure.RangesCommand;
 import io.tenure.bench.measure.StallsCommand;
+import io.tenure.bench.measure.builds.CompareBuildsCommand;
 import io.tenure.bench.measure.compare.CompareCommand;
 import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Spec;
             EchoCommand.class,
             DriveCommand.class,
             CompareCommand.class,
+            CompareBuildsCommand.class,
             CompareRedisCommand.class,
             GeoCommand.class,
             GeoClientCommand.class,

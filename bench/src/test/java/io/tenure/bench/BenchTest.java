@@ -107,6 +107,22 @@ final class BenchTest {
         assertThat(err.toString().lines().findFirst()).contains(complaint);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "no.jar                 | there is no file no.jar",
+                "no.jar --rounds 0      | --rounds, --kills and --seconds must be greater than 0",
+                "no.jar --figures speed | expected one of [LATENCY, READS, WRITES, FAILOVER]",
+                "no.jar --figures ,     | --figures must name at least one"
+            })
+    void aComparisonOfBuildsThatCannotRunDoesNotExitAsIfTheBuildWereWorse(String arguments, String complaint) {
+        StringWriter err = new StringWriter();
+        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        assertThat(command.execute(("compare-builds " + arguments).split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(complaint);
+    }
+
     @Test
     void aBadHistoryIsJudgedSo() throws Exception {
         Path file = folder.resolve("h");

@@ -38,7 +38,7 @@ public class ProcessOptions {
      * @param settings lines of YAML
      * @param jvmOptionsDefault that hold unless the command line says otherwise
      */
-    final ClusterPlan plan(String purpose, int nodes, List<String> settings, List<String> jvmOptionsDefault)
+    public final ClusterPlan plan(String purpose, int nodes, List<String> settings, List<String> jvmOptionsDefault)
             throws IOException {
         if (data != null && Files.exists(data.resolve("logs_node_0"))) {
             throw refusal(data + " holds a cluster already; name another directory");

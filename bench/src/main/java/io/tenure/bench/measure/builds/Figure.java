@@ -1,0 +1,26 @@
+package io.tenure.bench.measure.builds;
+
+/** What two builds are compared by, in the order of measurement. */
+enum Figure {
+    LATENCY("SET, one at a time, p50 in us", false),
+    READS("Lease GET/s, 64 in flight", true),
+    WRITES("SET/s, 1,024 in flight", true),
+    /** This comes last, because it replaces warm nodes with cold ones. */
+    FAILOVER("Write outage after kill -9, ms", false);
+
+    private final String label;
+    private final boolean isHigherBetter;
+
+    Figure(String label, boolean isHigherBetter) {
+        this.label = label;
+        this.isHigherBetter = isHigherBetter;
+    }
+
+    String label() {
+        return label;
+    }
+
+    boolean isHigherBetter() {
+        return isHigherBetter;
+    }
+}

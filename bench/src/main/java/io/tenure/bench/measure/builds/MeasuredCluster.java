@@ -1,0 +1,125 @@
+package io.tenure.bench.measure.builds;
+
+import io.tenure.bench.fault.failover.Outage;
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.load.LoadRun;
+import io.tenure.bench.load.Preload;
+import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.history.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The cluster of one build with its client. It is idle between measurements. One thread controls it. */
+final class MeasuredCluster implements AutoCloseable {
+    private static final int KEYS = 100_000;
+    private static final int VALUE_BYTES = 100;
+    private static final LoadPlan SINGLE_WRITES = plan(Workload.SET, 1, 0);
+    private static final LoadPlan LEASE_READS = plan(Workload.GET, 64, 0);
+    private static final LoadPlan BULK_WRITES = plan(Workload.SET, 1_024, 0);
+    private static final LoadPlan STEADY_WRITES = plan(Workload.SET, 24, 1_000);
+
+    /** Each load runs for this long before it is measured, so that its pipeline is full. */
+    private static final double LEAD_IN_SECONDS = 0.2;
+
+    /** A failover counts as over once this many writes have succeeded under the new leader. */
+    private static final int WRITES_AFTER_FAILOVER = 500;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Path nodeJar;
+    private final ProcessCluster cluster;
+    private final TenureTarget client;
+
+    MeasuredCluster(ClusterPlan plan) throws IOException {
+        nodeJar = plan.nodeJar();
+        cluster = new ProcessCluster(plan);
+        client = TenureTarget.connect(cluster.addresses());
+    }
+
+    private static LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
+        return new LoadPlan(workload, outstanding, opsPerSecond, KEYS, "k", VALUE_BYTES, false);
+    }
+
+    /** Starts the nodes and writes every key once. */
+    void start() throws IOException, InterruptedException {
+        cluster.startAll();
+        cluster.awaitLeader(PATIENCE);
+        Preload.run(BULK_WRITES, List.of(client));
+    }
+
+    /** Measures a figure once. For a failover, {@code seconds} is the time under load before the kill. */
+    double measure(Figure figure, double seconds) throws IOException, InterruptedException {
+        return switch (figure) {
+            case LATENCY -> run(SINGLE_WRITES, seconds).latencies().getValueAtPercentile(50) / 1e3;
+            case READS -> run(LEASE_READS, seconds).opsPerSecond();
+            case WRITES -> run(BULK_WRITES, seconds).opsPerSecond();
+            case FAILOVER -> failoverMillis(seconds);
+        };
+    }
+
+    private LoadReport run(LoadPlan plan, double seconds) throws IOException, InterruptedException {
+        LoadRun run = new LoadRun(plan, List.of(client));
+        LoadReport report = run.run(LEAD_IN_SECONDS, seconds);
+        requireSuccess(run.firstError());
+        if (report.latencies().getTotalCount() == 0) {
+            throw new IllegalStateException(
+                    nodeJar + " completed no request in " + seconds + " s; use a quieter machine, or raise --seconds");
+        }
+        return report;
+    }
+
+    /** Kills the leader under load and returns the longest time without an acknowledged write. Then it restarts the node. */
+    private double failoverMillis(double seconds) throws IOException, InterruptedException {
+        Outage outage = new Outage();
+        Load load = new Load(STEADY_WRITES, List.of(client), new Latencies(), operation -> {
+            if (operation.outcome() == Operation.Outcome.OK) {
+                outage.success();
+            }
+        });
+        ProcessCluster.Leader leader;
+        load.start();
+        try {
+            Await.pause(Duration.ofNanos((long) (seconds * 1e9)));
+            awaitWrites(outage, 1);
+            leader = cluster.awaitLeader(PATIENCE);
+            outage.reset();
+            cluster.kill(leader.id());
+            awaitWrites(outage, WRITES_AFTER_FAILOVER);
+        } finally {
+            load.stop(PATIENCE);
+        }
+        requireSuccess(load.firstError());
+        cluster.start(leader.id());
+        cluster.awaitCaughtUp(leader.id(), PATIENCE);
+        return outage.longestNanos() / 1e6;
+    }
+
+    private void awaitWrites(Outage outage, int count) throws InterruptedException {
+        long target = outage.successes() + count;
+        Await.await(
+                PATIENCE,
+                () -> outage.successes() >= target ? Boolean.TRUE : null,
+                () -> "successful writes to " + nodeJar + ". " + cluster.describe());
+    }
+
+    private void requireSuccess(Throwable firstError) {
+        if (firstError != null) {
+            throw new IllegalStateException("a request to " + nodeJar + " failed: " + firstError, firstError);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        cluster.close();
+    }
+}
