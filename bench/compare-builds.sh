@@ -18,8 +18,9 @@
 #   --kills N              Failovers of each build (default: 5).
 #   --warmup S             Seconds of warm-up for each build (default: 48).
 #   --jvm-options OPTIONS  Additional JVM options for all nodes.
+#   --data DIR             A directory for the data and the output of the nodes, which is kept afterwards.
 #
-# The nodes keep their data under TMPDIR (default: /tmp), which must be on a disk. The script deletes it at the end.
+# Without --data, the nodes keep their data under TMPDIR (default: /tmp), which must be on a disk. The script deletes it at the end.
 #
 # Exit codes: 0 if no figure is worse, 1 if one is worse, 2 if the comparison could not run.
 set -euo pipefail
@@ -64,7 +65,7 @@ for argument in "$@"; do
       sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
       exit 0
       ;;
-    --figures | --rounds | --seconds | --kills | --warmup | --jvm-options) ;;
+    --figures | --rounds | --seconds | --kills | --warmup | --jvm-options | --data) ;;
     --*) fail "there is no option $argument; see --help" ;; # A typing error should not cost a build.
   esac
 done
