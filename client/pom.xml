@@ -78,7 +78,7 @@
             </goals>
             <configuration>
               <!-- The command is not an API, nor is what the SDK's jar has under another name. -->
-              <excludePackageNames>io.tenure.cli,io.tenure.client.logic</excludePackageNames>
+              <excludePackageNames>io.tenure.cli,io.tenure.cli.*,io.tenure.client.logic,io.tenure.client.driver</excludePackageNames>
             </configuration>
           </execution>
         </executions>
@@ -201,6 +201,10 @@
                 <relocation>
                   <pattern>io.tenure.client.logic</pattern>
                   <shadedPattern>${sdk.shaded}.logic</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.tenure.client.driver</pattern>
+                  <shadedPattern>${sdk.shaded}.driver</shadedPattern>
                 </relocation>
                 <!-- Netty looks for its libraries under the name of its package. -->
                 <relocation>

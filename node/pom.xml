@@ -143,6 +143,7 @@
                   <artifact>io.tenure:client</artifact>
                   <includes>
                     <include>io/tenure/client/logic/**</include>
+                    <include>io/tenure/client/driver/**</include>
                   </includes>
                 </filter>
               </filters>

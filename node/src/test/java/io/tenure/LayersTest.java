@@ -6,8 +6,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyO
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -19,6 +21,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.tenure.protocol.Channels;
+import io.tenure.stage.StageThread;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -30,8 +34,13 @@ import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -44,50 +53,31 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who may see whom. The packages and their duties are listed in the package descriptions. */
+/** Enforces the layout of ARCHITECTURE.md. A rule that matches no class fails, so renaming a package cannot disable it. */
 final class LayersTest {
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.tenure");
+            .importPackages("io.tenure")
+            .that(not(resideInAPackage("io.tenure.bench..")));
 
     private static final String RAFT = "io.tenure.raft..";
     private static final String LEASE = "io.tenure.raft.lease..";
-    private static final String ENTRY = "io.tenure.entry..";
-    private static final String HANDOFF = "io.tenure.handoff..";
-    private static final String PEER = "io.tenure.peer..";
-    private static final String DISK = "io.tenure.disk..";
-    private static final String FOLDER = "io.tenure.folder..";
-    private static final String JOURNAL = "io.tenure.journal..";
-    private static final String REPAIR = "io.tenure.repair..";
-    private static final String STORE = "io.tenure.store..";
-    private static final String TRANSACTION = "io.tenure.transaction..";
-    private static final String WATCH = "io.tenure.watch..";
-    private static final String NET = "io.tenure.net..";
-    private static final String NODE = "io.tenure.node..";
-    private static final String FORWARD = "io.tenure.forward..";
-    private static final String REDIS = "io.tenure.redis..";
-    private static final String HTTP = "io.tenure.http..";
-    private static final String[] OF_A_NODE = {
-        RAFT,
-        ENTRY,
-        HANDOFF,
-        PEER,
-        DISK,
-        FOLDER,
-        JOURNAL,
-        REPAIR,
-        STORE,
-        TRANSACTION,
-        WATCH,
-        NET,
-        FORWARD,
-        REDIS,
-        HTTP,
-        NODE
-    };
+    private static final int FILES_PER_PACKAGE_MAX = 35;
+
+    /** A row of the table of packages in ARCHITECTURE.md: the package, its job, and the packages that it may import. */
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|[^|]+\\|([^|]*)\\|$");
+
+    /** The other modules, which the table does not list. */
+    private static final DescribedPredicate<JavaClass> NODE = resideInAPackage("io.tenure..")
+            .and(not(in("protocol..", "command", "client..", "cli..")))
+            .as("the node");
 
     /** What a pure function needs: values, collections, and what the compiler makes records and lambdas of. */
     private static final DescribedPredicate<JavaClass> PURE_JAVA = resideInAnyPackage(
@@ -130,28 +120,19 @@ final class LayersTest {
             .and(not(assignableTo(IOException.class)))
             .as("files");
 
-    private static final SliceAssignment EACH_CLASS_ON_A_FLOOR = new SliceAssignment() {
+    private static final SliceAssignment EACH_CLASS = new SliceAssignment() {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getName().replaceAll("\\$.*", "");
-            boolean hasFloor = name.matches("io\\.tenure\\.(raft|disk|folder|journal|repair)\\..*");
-            return hasFloor ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
+            boolean isCovered = name.matches("io\\.tenure\\.(raft|storage\\.(disk|snapshot|format|wal|repair))\\..*");
+            return isCovered ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
         }
 
         @Override
         public String getDescription() {
-            return "classes of the core, and from the disk to the repair";
+            return "classes of the core and of the storage";
         }
     };
-
-    private static final DescribedPredicate<JavaClass> SETTINGS = resideInAPackage(NODE)
-            .and(new DescribedPredicate<>("settings or main") {
-                @Override
-                public boolean test(JavaClass type) {
-                    String name = type.getName().substring(type.getPackageName().length() + 1);
-                    return name.startsWith("Settings") || name.equals("Main") || name.startsWith("Main$");
-                }
-            });
 
     /** Methods of java.lang that tell the time, roll dice, or stop what runs. */
     private static final Set<String> IMPURE_CALLS = Set.of(
@@ -177,7 +158,7 @@ final class LayersTest {
     }
 
     @Test
-    void rulesOfLeasesStandAlone() {
+    void leaseRulesDependOnNothingElse() {
         check(classes()
                 .that()
                 .resideInAPackage(LEASE)
@@ -185,10 +166,9 @@ final class LayersTest {
                 .onlyDependOnClassesThat(resideInAPackage(LEASE).or(PURE_JAVA)));
     }
 
-    /** Who reads a class meets none above it. */
     @Test
-    void classesOfCoreAndJournalStandOnFloors() {
-        check(slices().assignedFrom(EACH_CLASS_ON_A_FLOOR).should().beFreeOfCycles());
+    void classesOfTheCoreAndTheStorageHaveNoCycles() {
+        check(slices().assignedFrom(EACH_CLASS).should().beFreeOfCycles());
     }
 
     @Test
@@ -210,156 +190,122 @@ final class LayersTest {
     }
 
     @Test
-    void entryKnowsOnlyText() {
-        check(classes()
-                .that()
-                .resideInAPackage(ENTRY)
-                .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage(ENTRY, RAFT, "net.openhft.chronicle..", "org.agrona..", "java..")));
+    void packagesImportOnlyWhatTheArchitecturePageAllows() throws IOException {
+        Map<String, List<String>> allowed = new LinkedHashMap<>();
+        Matcher row = ROW.matcher(Files.readString(TidyTest.root().resolve("ARCHITECTURE.md")));
+        while (row.find()) {
+            List<String> imports = Pattern.compile("`([a-z.*]+)`")
+                    .matcher(row.group(2))
+                    .results()
+                    .map(name -> name.group(1))
+                    .toList();
+            allowed.put(row.group(1), imports);
+        }
+        assertThat(allowed.keySet())
+                .containsExactlyInAnyOrderElementsOf(filesByPackage("node").keySet());
+        allowed.forEach((name, imports) -> {
+            String[] visible = Stream.concat(Stream.of(name), imports.stream())
+                    .map(each -> each.replace(".*", ".."))
+                    .toArray(String[]::new);
+            check(noClasses().that(in(name)).should().dependOnClassesThat(NODE.and(not(in(visible)))));
+        });
     }
 
     @Test
-    void handoffKnowsOnlyTheCoreAndAgrona() {
-        check(classes()
-                .that()
-                .resideInAPackage(HANDOFF)
-                .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(HANDOFF, RAFT, "org.agrona..", "java..")));
+    void packagesHaveNoCycles() {
+        check(slices().matching("io.tenure.(**)").should().beFreeOfCycles());
     }
 
     @Test
-    void wayToPeersKnowsOnlyTheCoreAndRings() {
-        check(classes()
-                .that()
-                .resideInAPackage(PEER)
-                .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(PEER, RAFT, HANDOFF, "org.agrona..", "java..")));
+    void packagesAreSmall() throws IOException {
+        for (String module : List.of("protocol", "client", "node", "bench")) {
+            assertThat(filesByPackage(module)).allSatisfy((name, files) -> {
+                if (!name.equals("raft")) {
+                    assertThat(files).as(name).isLessThanOrEqualTo(FILES_PER_PACKAGE_MAX);
+                }
+            });
+        }
     }
 
     @Test
-    void transactionsAreJudgedByLogAndStoreAlone() {
-        check(classes()
-                .that()
-                .resideInAPackage(TRANSACTION)
-                .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(
-                        TRANSACTION,
-                        RAFT,
-                        ENTRY,
-                        HANDOFF,
-                        STORE,
-                        "io.tenure.protocol..",
-                        "com.google.protobuf..",
-                        "java..")));
+    void librariesStayInTheirPackages() {
+        onlyThese(in("transport..", "api.."), resideInAPackage("io.netty.."));
+        onlyThese(in("storage.entry"), resideInAPackage("net.openhft.."));
+        onlyThese(in("storage.disk", "config", "server.cli", "server.demo"), FILES);
+        onlyThese(not(in("raft..", "stage", "model", "storage..")), in("protocol.."));
+    }
+
+    /** Of the client module, node.jar contains only the request logic and its driver. */
+    @Test
+    void onlyTheRedisAndHttpPortsUseTheRequestLogicOfTheSdk() {
+        onlyThese(in("api..", "server.demo"), in("client..", "cli.."));
+        check(noClasses().that(NODE).should().dependOnClassesThat(in("client", "client.recipes", "cli..")));
     }
 
     @Test
-    void watchesKnowEntriesAndTheWireAlone() {
-        check(classes()
-                .that()
-                .resideInAPackage(WATCH)
-                .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(
-                        WATCH, RAFT, ENTRY, HANDOFF, "io.tenure.protocol..", "com.google.protobuf..", "java..")));
-    }
-
-    @Test
-    void diskKnowsOnlyFiles() {
-        check(classes()
-                .that()
-                .resideInAPackage(DISK)
-                .should()
-                .onlyDependOnClassesThat(resideInAnyPackage(DISK, "io.tenure.command..", "org.slf4j..", "java..")));
-    }
-
-    /** The journal does not know that it can be repaired, nor its files that there is a journal. */
-    @Test
-    void filesJournalAndRepairStandOneOnTheOther() {
-        check(noClasses().that().resideInAPackage(FOLDER).should().dependOnClassesThat(in(JOURNAL, REPAIR)));
-        check(noClasses().that().resideInAPackage(JOURNAL).should().dependOnClassesThat(in(REPAIR)));
-    }
-
-    @Test
-    void journalStoreAndNetAreStrangers() {
-        String[] ofDisk = {DISK, FOLDER, JOURNAL, REPAIR};
-        check(noClasses().that().resideInAnyPackage(ofDisk).should().dependOnClassesThat(in(STORE, NET, NODE)));
-        check(noClasses().that().resideInAnyPackage(STORE, NET).should().dependOnClassesThat(in(ofDisk)));
-        check(noClasses().that().resideInAPackage(STORE).should().dependOnClassesThat(in(NET, NODE)));
-        check(noClasses().that().resideInAPackage(NET).should().dependOnClassesThat(in(STORE, NODE)));
-    }
-
-    @Test
-    void onlyNetSeesNetty() {
+    void onlyTheProcessStartsThreads() {
         check(noClasses()
-                .that()
-                .resideInAnyPackage(RAFT, ENTRY, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, NODE)
-                .should()
-                .dependOnClassesThat(in("io.netty..")));
-    }
-
-    @Test
-    void onlyEntrySeesChronicle() {
-        check(noClasses()
-                .that()
-                .resideInAnyPackage(RAFT, HANDOFF, PEER, DISK, FOLDER, JOURNAL, REPAIR, STORE, NET, NODE)
-                .should()
-                .dependOnClassesThat(in("net.openhft..")));
-    }
-
-    @Test
-    void onlyDiskAndSettingsSeeFiles() {
-        check(noClasses()
-                .that(resideInAnyPackage(OF_A_NODE)
-                        .and(not(resideInAPackage(DISK)))
-                        .and(not(SETTINGS)))
-                .should()
-                .dependOnClassesThat(FILES));
-    }
-
-    @Test
-    void onlyNodeStartsThreads() {
-        check(noClasses()
-                .that(resideInAnyPackage(OF_A_NODE).and(not(resideInAPackage(NODE))))
+                .that(NODE.and(not(in("server.."))))
+                .and()
+                .doNotHaveSimpleName("StageThread")
                 .should()
                 .accessTargetWhere(target("a new thread", LayersTest::startsThread)));
-    }
-
-    /** They are clients of the node, with the SDK's logic: nothing below knows of them, and they see neither store nor disk. */
-    @Test
-    void otherProtocolsStandOnTheGateway() {
-        check(noClasses()
-                .that(resideInAnyPackage(OF_A_NODE).and(not(resideInAnyPackage(FORWARD, REDIS, HTTP, NODE))))
-                .should()
-                .dependOnClassesThat(in(FORWARD, REDIS, HTTP)));
-        check(noClasses()
-                .that()
-                .resideInAnyPackage(FORWARD, REDIS, HTTP)
-                .should()
-                .dependOnClassesThat(in(DISK, FOLDER, JOURNAL, REPAIR, STORE, TRANSACTION, WATCH, NODE)));
-        check(noClasses().that().resideInAnyPackage(FORWARD, HTTP).should().dependOnClassesThat(in(REDIS)));
-        check(noClasses().that().resideInAnyPackage(FORWARD, REDIS).should().dependOnClassesThat(in(HTTP)));
+        onlyThese(in("server", "stage"), belongToAnyOf(StageThread.class));
     }
 
     @Test
-    void nodesDoNotDependOnClients() {
-        check(noClasses()
-                .that(resideInAnyPackage(OF_A_NODE).and(not(resideInAnyPackage(FORWARD, REDIS, HTTP))))
+    void aReplicaHasNoStaticState() {
+        DescribedPredicate<JavaClass> mutable =
+                resideInAnyPackage("java.util.concurrent..", "org.agrona..").or(in("stage"));
+        check(fields().that()
+                .areStatic()
+                .and()
+                .areDeclaredInClassesThat(NODE.and(not(in("server.."))))
                 .should()
-                .dependOnClassesThat(in("io.tenure.client..", "io.tenure.cli..")));
-        // Only the logic is in node.jar.
+                .beFinal()
+                .andShould()
+                .notHaveRawType(mutable));
+    }
+
+    @Test
+    void oneFactoryCreatesAllChannels() {
         check(noClasses()
-                .that()
-                .resideInAnyPackage(FORWARD, REDIS, HTTP)
+                .that(not(belongToAnyOf(Channels.class)))
                 .should()
-                .dependOnClassesThat(in("io.tenure.client", "io.tenure.client.recipes..", "io.tenure.cli..")));
+                .dependOnClassesThat(resideInAPackage("io.netty.bootstrap")));
+    }
+
+    /** Of the node's classes, only these may use the targets, and one of them does. */
+    private static void onlyThese(DescribedPredicate<JavaClass> users, DescribedPredicate<JavaClass> targets) {
+        check(noClasses().that(NODE.and(not(users))).should().dependOnClassesThat(targets));
+        assertThat(PRODUCT.that(NODE))
+                .as("users of %s", targets.getDescription())
+                .anyMatch(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(use -> targets.test(use.getTargetClass())));
+    }
+
+    private static Map<String, Long> filesByPackage(String module) throws IOException {
+        Path root = TidyTest.root().resolve(module).resolve("src/main/java/io/tenure");
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(Files::isRegularFile)
+                    .collect(Collectors.groupingBy(
+                            file -> root.relativize(file.getParent()).toString().replace(File.separatorChar, '.'),
+                            Collectors.counting()));
+        }
     }
 
     private static void check(ArchRule rule) {
-        rule.allowEmptyShould(true).check(PRODUCT);
+        rule.check(PRODUCT);
     }
 
-    private static DescribedPredicate<JavaClass> in(String... packages) {
+    /** The packages below {@code io.tenure}. Each must exist. */
+    private static DescribedPredicate<JavaClass> in(String... names) {
+        String[] packages = Stream.of(names).map(name -> "io.tenure." + name).toArray(String[]::new);
+        for (String each : packages) {
+            assertThat(PRODUCT.that(resideInAPackage(each)))
+                    .as("classes in %s", each)
+                    .isNotEmpty();
+        }
         return resideInAnyPackage(packages);
     }
 

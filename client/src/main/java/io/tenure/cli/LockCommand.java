@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.StopSignals;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.recipes.FencedLock;

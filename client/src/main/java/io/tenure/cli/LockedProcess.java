@@ -1,5 +1,7 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.ProcessTree;
+import io.tenure.cli.terminal.StopSignals;
 import io.tenure.client.recipes.HeldKey;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.History;
+import io.tenure.cli.terminal.Words;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.TypedText;
 import io.tenure.protocol.Limits;

@@ -1,21 +1,14 @@
 package io.tenure.client;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.tenure.client.logic.Action;
+import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
-import io.tenure.protocol.ClientLink;
-import io.tenure.protocol.HostPort;
-import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.Channels;
 import io.tenure.protocol.proto.HelloReply;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -31,12 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the request logic on one event loop: brings calls and answers in, carries actions out, flushes once a turn. */
-final class ClientLoop implements ClientLink.Listener {
+final class ClientLoop implements RequestDriver.Owner {
     private static final String CLOSED = "the client was closed";
 
     /** What a client has learned about its cluster. */
@@ -49,11 +41,8 @@ final class ClientLoop implements ClientLink.Listener {
     private final long startNanos = System.nanoTime();
     private final ClientThread thread;
     private final EventLoop loop;
-    private final Bootstrap bootstrap;
     /** Looks names up, which blocks. Without threads while all addresses are numbers. */
     private final ExecutorService resolvers;
-
-    private final Names names = new Names();
 
     private final Queue<Call<?>> inbox = new ConcurrentLinkedQueue<>();
     /** Calls made on the event loop, when the answer to another call is told. Event loop only. */
@@ -69,7 +58,7 @@ final class ClientLoop implements ClientLink.Listener {
     // Event loop only.
     private final RequestLogic logic;
     private final Map<Long, Call<?>> calls = new HashMap<>();
-    private final Map<Integer, ClientLink> links = new HashMap<>();
+    private final RequestDriver driver;
     private KnownCluster adopted;
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
@@ -81,14 +70,10 @@ final class ClientLoop implements ClientLink.Listener {
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
-        bootstrap = new Bootstrap()
-                .group(loop)
-                .channel(thread.transport().channel())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis()));
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
+        int connectMillis =
+                (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
+        driver = new RequestDriver(logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers);
         thread.join(this);
     }
 
@@ -103,7 +88,8 @@ final class ClientLoop implements ClientLink.Listener {
     }
 
     /** Nanoseconds since this client was made. */
-    long now() {
+    @Override
+    public long now() {
         return System.nanoTime() - startNanos;
     }
 
@@ -170,7 +156,7 @@ final class ClientLoop implements ClientLink.Listener {
         (isInLoop() ? ownInbox : inbox).add(call);
         if (isTurnDue.compareAndSet(false, true)) {
             try {
-                loop.execute(() -> guarded(this::takeCalls));
+                loop.execute(() -> run(this::takeCalls));
             } catch (RejectedExecutionException e) {
                 refuseInbox();
             }
@@ -212,7 +198,8 @@ final class ClientLoop implements ClientLink.Listener {
     }
 
     /** A defect must not leave a call waiting: it ends them all, and the client. */
-    private void guarded(Runnable step) {
+    @Override
+    public void run(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
@@ -221,8 +208,7 @@ final class ClientLoop implements ClientLink.Listener {
             List.copyOf(calls.values()).forEach(call -> call.fail("the client failed: " + e, e));
             calls.clear();
             refuseInbox();
-            links.values().forEach(ClientLink::close);
-            links.clear();
+            driver.closeAll();
         }
     }
 
@@ -238,7 +224,7 @@ final class ClientLoop implements ClientLink.Listener {
         for (Call<?> call = ownInbox.poll(); call != null; call = ownInbox.poll()) {
             calls.put(call.start(logic, now()), call);
         }
-        carryOut();
+        onInput();
     }
 
     /** A background client must reach the cluster whenever its parent does, even if all configured addresses are down by now. */
@@ -256,18 +242,19 @@ final class ClientLoop implements ClientLink.Listener {
     }
 
     /** Does what the logic asks for until it asks for nothing more, then sends and sets the clock. */
-    private void carryOut() {
-        for (var actions = logic.takeActions(); !actions.isEmpty(); actions = logic.takeActions()) {
-            actions.forEach(this::carryOut);
+    @Override
+    public void onInput() {
+        while (driver.carryOutActions()) {
+            // A callback may have caused more.
         }
-        links.values().forEach(ClientLink::flush);
+        driver.flush(Long.MAX_VALUE);
         long at = logic.wakeAt();
         if (at < wakeAtNanos) {
             if (wake != null) {
                 wake.cancel(false);
             }
             wakeAtNanos = at;
-            wake = loop.schedule(() -> guarded(this::tick), Math.max(0, at - now()), TimeUnit.NANOSECONDS);
+            wake = loop.schedule(() -> run(this::tick), Math.max(0, at - now()), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -275,94 +262,30 @@ final class ClientLoop implements ClientLink.Listener {
         wakeAtNanos = RequestLogic.NEVER;
         wake = null;
         logic.tick(now());
-        carryOut();
+        onInput();
     }
 
-    private void carryOut(Action action) {
-        if (action instanceof Action.Send send) {
-            ClientLink link = links.get(send.connection());
-            if (link != null) {
-                link.send(send.request());
-            }
-        } else if (action instanceof Action.Complete complete) {
-            Call<?> call = calls.remove(complete.operation());
-            if (call != null) {
-                release(call);
-                continueSession(logic.seenIndex());
-                call.finish(complete.result());
-                Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or the
-                // sockets.
-            }
-        } else if (action instanceof Action.Connect connect) {
-            ClientLink link = new ClientLink(connect.connection(), this);
-            links.put(connect.connection(), link);
-            open(link, HostPort.parse(connect.address()));
-        } else if (action instanceof Action.Close close) {
-            ClientLink link = links.remove(close.connection());
-            if (link != null) {
-                link.close();
-            }
-        }
-    }
-
-    private void open(ClientLink link, HostPort address) {
-        if (NetUtil.createByteArrayFromIpAddressString(address.host()) != null) {
-            link.open(bootstrap, List.of(address.resolve()));
-            return;
-        }
-        resolvers.execute(() -> {
-            List<InetSocketAddress> resolved = lookUp(address);
-            if (!closed) {
-                loop.execute(() -> guarded(() -> opened(link, resolved)));
-            }
-        });
-    }
-
-    private List<InetSocketAddress> lookUp(HostPort address) {
-        try {
-            return Stream.of(names.lookUp(address.host()))
-                    .map(each -> new InetSocketAddress(each, address.port()))
-                    .toList();
-        } catch (UnknownHostException e) {
-            return List.of();
-        }
-    }
-
-    private void opened(ClientLink link, List<InetSocketAddress> resolved) {
-        if (resolved.isEmpty()) {
-            link.failed("unknown host");
-        } else {
-            link.open(bootstrap, resolved);
+    @Override
+    public void onComplete(long operation, Result result) {
+        Call<?> call = calls.remove(operation);
+        if (call != null) {
+            release(call);
+            continueSession(logic.seenIndex());
+            call.finish(result);
+            Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or sockets.
         }
     }
 
     @Override
-    public void connected(int connection, HelloReply hello) {
-        guarded(() -> {
-            logic.connected(now(), connection, hello);
-            known = new KnownCluster(known == null ? hello.getClusterId() : known.id(), logic.addresses());
-            carryOut();
-        });
+    public void onConnected(HelloReply hello) {
+        known = new KnownCluster(known == null ? hello.getClusterId() : known.id(), logic.addresses());
     }
 
     @Override
-    public void disconnected(int connection, String reason) {
-        // Not at once: a write may fail while actions are being carried out.
-        loop.execute(() -> guarded(() -> {
-            links.remove(connection);
-            logic.disconnected(now(), connection, reason);
-            carryOut();
-        }));
-    }
-
-    @Override
-    public void received(int connection, ClientReply reply) {
-        guarded(() -> logic.reply(now(), connection, reply));
-    }
-
-    @Override
-    public void readComplete() {
-        guarded(this::carryOut);
+    public void runLater(Runnable step) {
+        if (!closed) {
+            loop.execute(() -> run(step));
+        }
     }
 
     /** Ends all calls, and the thread if no other client has it; waits for that unless the loop itself calls. */
@@ -370,7 +293,7 @@ final class ClientLoop implements ClientLink.Listener {
         closed = true;
         Future<?> ended;
         try {
-            ended = loop.submit(() -> guarded(this::end));
+            ended = loop.submit(() -> run(this::end));
         } catch (RejectedExecutionException e) {
             refuseInbox();
             ended = loop.terminationFuture();

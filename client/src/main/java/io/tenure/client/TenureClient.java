@@ -1,6 +1,8 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.logic.RangeDeletion;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import java.time.Duration;
@@ -263,7 +265,19 @@ public final class TenureClient implements AutoCloseable {
      * again.
      */
     public long deleteAll(KeyRange range) {
-        return RangeDeletion.run(this, range);
+        RangeDeletion deletion = new RangeDeletion(
+                Objects.requireNonNull(range, "range is null").wire,
+                Call.Read.onTheWire(options.linearizableReadMode()),
+                Limits.KEY_BYTES_MAX);
+        for (ClientRequest request = deletion.next(); request != null; request = deletion.next()) {
+            if (request.hasScan()) {
+                deletion.onPage(readSpan(request).getScan());
+            } else {
+                WriteResult result = execute(new Transaction(request.getTransaction()));
+                deletion.onTransaction(result.index(), result.held());
+            }
+        }
+        return deletion.deleted();
     }
 
     /** Returns a watch that delivers the changes made after this method returns. */

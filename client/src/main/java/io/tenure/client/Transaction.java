@@ -20,7 +20,7 @@ public final class Transaction implements Serializable {
 
     final transient TransactionRequest wire;
 
-    private Transaction(TransactionRequest wire) {
+    Transaction(TransactionRequest wire) {
         this.wire = wire;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.tenure.cli.terminal.History;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;

@@ -2,6 +2,7 @@ package io.tenure.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.client.driver.HostNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ClientProcessIT {
     /** As name services have it, who don't tell letters of one case from the others. */
     private static final String HOST = IntStream.range(0, 16)
-            .mapToObj(variant -> Names.spelled("node", variant))
+            .mapToObj(variant -> HostNames.spelled("node", variant))
             .collect(Collectors.joining(" ", " ", "\n"));
 
     private final FakeCluster cluster = new FakeCluster(1);

@@ -38,11 +38,11 @@ public interface ClientConnection {
     }
 
     /** Lets go what was sent. */
-    void flush();
+    default void flush() {}
 
     /** Takes no more requests from this client until {@link #resumeReading}; it may still deliver a few. */
-    void pauseReading();
+    default void pauseReading() {}
 
     /** Takes requests again. */
-    void resumeReading();
+    default void resumeReading() {}
 }

@@ -26,8 +26,10 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
+import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -40,10 +42,9 @@ import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 
 /**
- * Where requests of clients enter a node and answers leave it. Lease reads are answered on the spot; what the core must
- * decide gets a ticket and goes into the ring; a turn of this stage takes answers to tickets and sends each to whoever
- * waits for it. Knows nothing of sockets. Nothing waits: what has no room is answered BUSY, and its client is not read
- * from until there is some. Confined to the network thread.
+ * Where client requests enter a replica and responses leave it. Every request passes {@link #admit}. Lease reads are then served at
+ * once; other requests get a ticket and go to the Raft core. Nothing blocks: a request that does not fit gets BUSY, and its connection
+ * is not read until there is capacity. Confined to the network thread.
  */
 public final class ClientGateway implements Stage {
     private static final int REPLIES_A_TURN_MAX = 4096;
@@ -57,7 +58,10 @@ public final class ClientGateway implements Stage {
     /** Election timeouts without word of a leader, after which watchers are sent elsewhere. */
     private static final int CUT_OFF_TIMEOUTS = 3;
 
-    private final GatewaySeams seams;
+    private final Clock clock;
+    private final RequestGate gate;
+    private final ClientQueues queues;
+    private final ReplicaView replica;
     private final ClientRing ring;
     private final GatewayLimits limits;
     private final RequestValidator requests;
@@ -88,6 +92,7 @@ public final class ClientGateway implements Stage {
 
     /** A connected client. Made by {@link #connect}. */
     public static final class Client {
+        private final Caller caller;
         private final ClientConnection connection;
         private boolean closed;
         private boolean isPaused;
@@ -97,7 +102,8 @@ public final class ClientGateway implements Stage {
         private long writes;
         int tickets;
 
-        private Client(ClientConnection connection) {
+        private Client(Caller caller, ClientConnection connection) {
+            this.caller = caller;
             this.connection = connection;
         }
     }
@@ -105,31 +111,37 @@ public final class ClientGateway implements Stage {
     /** Makes the gateway of one node. */
     public ClientGateway(
             ClusterView cluster,
-            LeaseRead leaseRead,
-            GatewaySeams seams,
+            Clock clock,
+            ClientQueues queues,
+            ReplicaView replica,
             GatewayLimits limits,
+            RequestGate gate,
             RequestListener listener) {
-        this.seams = seams;
-        this.ring = seams.ring();
+        this.gate = gate;
+        this.clock = clock;
+        this.queues = queues;
+        this.replica = replica;
+        this.ring = queues.requests();
         this.limits = limits;
         this.requests = new RequestValidator(limits);
-        this.leaseRead = leaseRead;
-        this.localRead = new LocalRead(seams.freshness(), seams.store(), seams.clock(), seams.clockDriftMax());
-        this.readPrefetch = new ReadPrefetch(seams.store());
-        this.comparePrefetch = new ReadPrefetch(seams.store());
+        this.leaseRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
+        this.localRead =
+                new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
+        this.readPrefetch = new ReadPrefetch(replica.store());
+        this.comparePrefetch = new ReadPrefetch(replica.store());
         this.listener = listener;
-        this.budget = new TurnBudget(seams.clock());
-        this.responses = new Responses(cluster, seams, limits.sessionWindow());
+        this.budget = new TurnBudget(clock);
+        this.responses = new Responses(cluster, replica, clock, limits.sessionWindow());
         this.tickets = new Tickets(limits.ticketsMax());
         this.onTimes = tickets::setTimes;
-        this.watches = new Watches(seams.history(), seams.store(), seams.clock(), this::isCurrent);
+        this.watches = new Watches(queues.history(), replica.store(), clock, this::isCurrent);
         this.recorder = new FlightRecorder(cluster.clientAddresses().keySet());
         this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
     }
 
     /** A client connected; what it asks comes with the handle returned. */
-    public Client connect(ClientConnection connection) {
-        return new Client(meter.counting(connection));
+    public Client connect(Caller caller, ClientConnection connection) {
+        return new Client(caller, meter.counting(connection));
     }
 
     /**
@@ -150,7 +162,7 @@ public final class ClientGateway implements Stage {
     /** A request came in. An answer given on the spot leaves at {@link #onReadComplete}. */
     public void onRequest(Client client, ClientRequest request) {
         long id = request.getId();
-        if (client.closed || refuseWrong(client, id, requests.read(request))) {
+        if (client.closed || refuse(client, id, admit(client.caller, requests.read(request)))) {
             return;
         }
         switch (request.getOperationCase()) {
@@ -168,12 +180,17 @@ public final class ClientGateway implements Stage {
 
     /** As {@link #onRequest(Client, ClientRequest)}, for a plain write, as most of them are. */
     public void onRequest(Client client, SetFrame set) {
-        if (!client.closed && !refuseWrong(client, set.id(), requests.read(set))) {
+        if (!client.closed && !refuse(client, set.id(), admit(client.caller, requests.read(set)))) {
             onWrite(client, set.id(), requests.write());
         }
     }
 
-    private boolean refuseWrong(Client client, long id, String wrong) {
+    /** The one way in. Takes the result of validating the current request, and returns why it is refused, or null. */
+    private String admit(Caller caller, String invalid) {
+        return invalid != null ? invalid : gate.refusal(caller, requests);
+    }
+
+    private boolean refuse(Client client, long id, String wrong) {
         if (wrong != null) {
             client.connection.send(responses.invalid(id, wrong));
         }
@@ -232,7 +249,10 @@ public final class ClientGateway implements Stage {
      * @param found takes the key with its value as {@code KeyValue} has it, or null if it is absent
      * @return false if that can't be done now: the read must be asked for as a request
      */
-    public boolean readAtOnce(byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
+    public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
+        if (admit(caller, requests.read(key)) != null) {
+            return false;
+        }
         if (leaseRead.read(key)) {
             found.accept(leaseRead.keyValue());
         } else if (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax)) {
@@ -250,8 +270,8 @@ public final class ClientGateway implements Stage {
 
     /** Whether this node's own data can be read, however old they are; not while a snapshot takes their place. */
     public boolean isReadable() {
-        seams.store().find(new byte[0]);
-        return seams.store().appliedIndex() >= 0;
+        replica.store().find(new byte[0]);
+        return replica.store().appliedIndex() >= 0;
     }
 
     /** What it has counted. */
@@ -413,8 +433,8 @@ public final class ClientGateway implements Stage {
 
     private void onStatus(Client client, long id, StatusRequest request) {
         if (request.getRoundTripsCount() > 0) {
-            origins.add(seams.clock().nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
-            seams.board().clients().set(origins.groups());
+            origins.add(clock.nanoTime(), request.getRoundTripsList(), client.reads, client.writes);
+            replica.published().placement.clients().set(origins.groups());
             client.reads = 0;
             client.writes = 0;
         }
@@ -433,7 +453,7 @@ public final class ClientGateway implements Stage {
         long ticket = take(client, id, Tickets.Kind.TRANSFER);
         if (ticket != Tickets.NONE) {
             int target = transfer.hasTarget() ? transfer.getTarget() : Input.Transfer.ANY;
-            handOver(client, id, ticket, seams.transfers().test(new Input.Transfer(ticket, target, Long.MAX_VALUE)));
+            handOver(client, id, ticket, queues.transfers().test(new Input.Transfer(ticket, target, Long.MAX_VALUE)));
         }
     }
 
@@ -443,7 +463,7 @@ public final class ClientGateway implements Stage {
 
     private long now() {
         if (!isNowKnown) {
-            nowNanos = seams.clock().nanoTime();
+            nowNanos = clock.nanoTime();
             isNowKnown = true;
         }
         return nowNanos;
@@ -463,7 +483,7 @@ public final class ClientGateway implements Stage {
             refuseBusy(client, id, "the queue of requests is full");
             return;
         }
-        seams.coreBell().wake();
+        queues.core().wake();
         if (client.tickets >= limits.ticketsPerClientMax()) {
             pause(client);
         }
@@ -512,7 +532,7 @@ public final class ClientGateway implements Stage {
             resumePaused();
         }
         isNowKnown = false;
-        return watchesHaveMore || !answered.isEmpty() || !seams.replies().isEmpty() ? 1 : 0;
+        return watchesHaveMore || !answered.isEmpty() || !queues.responses().isEmpty() ? 1 : 0;
     }
 
     private int takeReplies() {
@@ -520,7 +540,7 @@ public final class ClientGateway implements Stage {
         int count = 0;
         while (count < REPLIES_A_TURN_MAX
                 && !budget.isSpent()
-                && seams.replies().drain(onAnswer, 1) > 0) {
+                && queues.responses().drain(onAnswer, 1) > 0) {
             count++;
         }
         flushesOwed = answered.size();
@@ -542,7 +562,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void onAnswer(Response answer) {
-        seams.commitTimes().drain(onTimes, REPLIES_A_TURN_MAX);
+        queues.commitTimes().drain(onTimes, REPLIES_A_TURN_MAX);
         if (answer instanceof WritesDone done) {
             List<Output.Ready> writes = done.writes();
             for (int i = 0; i < writes.size(); i++) {

@@ -6,7 +6,6 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
-import io.tenure.transport.Traffic;
 
 /** The counters of a {@link ClientGateway}. Its thread updates them; other threads may read slightly old values. */
 public final class GatewayMeter {
@@ -21,7 +20,6 @@ public final class GatewayMeter {
 
     private final long[] replies = new long[Outcome.values().length];
     private final long[][] reads = new long[ReadMode.values().length][ReadEnd.values().length];
-    private final Traffic traffic = new Traffic();
     private long sets;
     private long deletes;
     private long transactions;
@@ -104,11 +102,6 @@ public final class GatewayMeter {
     /** Watchers who were told that the log does not reach back to their place. */
     public long watchResyncs() {
         return watchResyncs;
-    }
-
-    /** Of the ports on the gateway's thread. */
-    public Traffic traffic() {
-        return traffic;
     }
 
     private final class Counting implements ClientConnection {

@@ -46,14 +46,14 @@ final class Responses {
     private final Map<String, LongSupplier> numbers;
     private final int sessionWindow;
 
-    Responses(ClusterView cluster, GatewaySeams seams, int sessionWindow) {
+    Responses(ClusterView cluster, ReplicaView replica, Clock clock, int sessionWindow) {
         this.cluster = cluster;
-        this.published = seams.status();
-        this.placement = seams.board().placement()::get;
-        this.store = seams.store();
-        this.clock = seams.clock();
-        this.refusal = seams.refusal();
-        this.numbers = seams.numbers();
+        this.published = replica.published().status::get;
+        this.placement = replica.published().placement.placement()::get;
+        this.store = replica.store();
+        this.clock = clock;
+        this.refusal = replica.peerRefusal();
+        this.numbers = replica.metrics();
         this.sessionWindow = sessionWindow;
     }
 

@@ -1,69 +1,62 @@
 package io.tenure.replica;
 
 import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
+import io.tenure.config.SettingsTiming;
 import io.tenure.kv.store.MemoryBounds;
-import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
 import io.tenure.stage.Clock;
-import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.Disk;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The world outside a node, real or simulated: everything else is the same in both.
+ * Everything outside a replica. A process supplies the real parts, and the simulator its own.
  *
- * @param random all jitter and the incarnation of a new folder come from here
- * @param leaseMillisMax no member asks for a longer lease: a node that has forgotten its promises waits for as long
- * @param sentMax messages whose sending time a leader remembers
- * @param memory what keys and values may take of it
- * @param afterDisk runs what follows from work of the disk that has returned: at once, unless the disk's time is simulated
- * @param background fills the table while a snapshot or the log is read; on another thread, where there are threads
+ * @param random the source of all jitter, and of the incarnation of a new data directory
+ * @param afterDisk runs what follows finished disk work: at once, unless the disk's latency is simulated
+ * @param background fills the key table while a snapshot or the log is read
  */
 public record Dependencies(
         Disk disk,
         Clock clock,
         RandomGenerator random,
-        long leaseMillisMax,
-        int sentMax,
+        Bounds bounds,
         Links links,
-        MemoryBounds memory,
         Consumer<Runnable> afterDisk,
         Executor background) {
-    /** Where memory is not looked at. */
-    public Dependencies(
-            Disk disk,
-            Clock clock,
-            RandomGenerator random,
-            long leaseMillisMax,
-            Links links,
-            Consumer<Runnable> afterDisk) {
-        this(
-                disk,
-                clock,
-                random,
-                leaseMillisMax,
-                Parameters.SENT_MAX,
-                links,
-                MemoryBounds.NONE,
-                afterDisk,
-                Runnable::run);
+    /**
+     * Limits that are not settings.
+     *
+     * @param leaseMillisMax no member asks for a longer lease, so a node that has lost its promises waits this long
+     * @param sentMax how many messages a leader remembers the send time of
+     * @param memory this replica's share of the heap
+     */
+    public record Bounds(long leaseMillisMax, int sentMax, MemoryBounds memory) {
+        /** The limits of a real node. */
+        public Bounds(MemoryBounds memory) {
+            this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory);
+        }
     }
 
-    /** Makes the way to the peers, once it is known who this node is. */
+    /** For a replica that runs on one thread, without a memory limit. */
+    public Dependencies(Disk disk, Clock clock, RandomGenerator random, Links links) {
+        this(disk, clock, random, new Bounds(MemoryBounds.NONE), links, Runnable::run, Runnable::run);
+    }
+
+    /** Connects a replica to its peers, once its identity is known. */
     @FunctionalInterface
     public interface Links {
         /**
-         * Connects to the peers.
+         * Returns the way to send to the peers.
          *
-         * @param peers takes their messages
-         * @param known with which folders the peers were last seen
-         * @param completions takes {@link Input.LinkLost}
+         * @param known the data directory that each peer had when it last connected
+         * @param peers receives their messages
          */
-        PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Inbox<Input> completions);
+        PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, LinkListener listener);
     }
 }

@@ -3,9 +3,11 @@ package io.tenure.replica;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.NodeStatus;
+import io.tenure.model.Published;
 import io.tenure.model.Query;
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.Response;
@@ -32,11 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the core. A turn, in this order, because the order is part of the safety argument (ARCHITECTURE.md, "The loop"):
- * take in what happened; then read the clock; step the core with each input, and a tick if due; then hand each consumer
- * one batch, the lease to the readers before anything else leaves.
+ * Drives the Raft core. The order within a turn is part of the safety argument (ARCHITECTURE.md, "The loop"): collect events, read
+ * the clock, step the core, publish the lease, and only then pass one batch to each consumer.
  */
 final class RaftAgent implements Stage {
+    /** The state outside the core that the agent reads, or keeps in step with the log. */
+    record State(StateMachine store, SessionTable sessions, SnapshotSchedule snapshots, Published published) {}
+
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_A_TURN = 4096;
 
@@ -46,7 +50,9 @@ final class RaftAgent implements Stage {
     private final Raft raft;
     private final SessionTable sessions;
     private final Clock clock;
-    private final RaftRings rings;
+    private final RaftQueues queues;
+    private final StateMachine store;
+    private final Published published;
     private final NodeListener listener;
     private final SnapshotSchedule snapshots;
     private final LeaderPlacement placement;
@@ -83,30 +89,31 @@ final class RaftAgent implements Stage {
 
     RaftAgent(
             Raft raft,
-            SessionTable sessions,
-            SnapshotSchedule snapshots,
+            State state,
             LeaderPlacement placement,
             TransactionRules rules,
             Clock clock,
-            RaftRings rings,
+            RaftQueues queues,
             NodeListener listener) {
-        this.snapshots = snapshots;
+        this.snapshots = state.snapshots();
+        this.store = state.store();
+        this.published = state.published();
         this.placement = placement;
         this.raft = raft;
-        this.sessions = sessions;
+        this.sessions = state.sessions();
         this.clock = clock;
-        this.rings = rings;
+        this.queues = queues;
         this.listener = listener;
-        this.requests = new ClientRequests(raft, sessions, rings.store(), rules, clock, this::step, replies::add);
+        this.requests = new ClientRequests(raft, sessions, store, rules, clock, this::step, replies::add);
         meter = new RaftMeter(
                 raft,
                 rules.self(),
                 rules.members(),
                 placement.roundTrips(),
-                new CommitTimer(clock, rings.commitTimes()::offer));
+                new CommitTimer(clock, queues.clients().commitTimes()::offer));
         notedIndex = raft.log().lastIndex();
-        appliedIndex = Math.max(0, rings.store().appliedIndex());
-        raft.step(clock.nanoTime(), rings.applied(appliedIndex));
+        appliedIndex = Math.max(0, store.appliedIndex());
+        raft.step(clock.nanoTime(), applied());
         publishStatus();
     }
 
@@ -168,28 +175,28 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Whether a turn has work right away; a consumer that has no room rings when it has some again. */
+    /** Whether a turn has work right away; a consumer that is full wakes this stage when it has space again. */
     private boolean somethingWaits() {
-        boolean clientsWait = (!rings.clients().isEmpty() || requests.hasUnfinished()) && takesRequests();
+        boolean clientsWait = (!queues.clients().requests().isEmpty() || requests.hasUnfinished()) && takesRequests();
         return clientsWait
                 || !inputs.isEmpty()
-                || !rings.peers().isEmpty()
-                || !rings.completions().isEmpty();
+                || !queues.peers().isEmpty()
+                || !queues.events().isEmpty();
     }
 
     private void takeInputs() {
         // Read before the writes: those that waited for room are done before there is said to be room.
-        DiskSpace space = rings.disk().get();
-        long persisted = rings.persistedSeq().get();
+        DiskSpace space = queues.log().disk.get();
+        long persisted = queues.log().persistedSeq.get();
         if (persisted > persistedSeq) {
             persistedSeq = persisted;
             inputs.add(new Input.Persisted(persisted));
         }
-        long applied = rings.store().appliedIndex();
-        boolean roomChanged = rings.store().dataBytesMax() != raft.ownDataBytesMax();
+        long applied = store.appliedIndex();
+        boolean roomChanged = store.dataBytesMax() != raft.ownDataBytesMax();
         if (applied > appliedIndex || roomChanged) {
             appliedIndex = Math.max(applied, appliedIndex);
-            inputs.add(rings.applied(appliedIndex));
+            inputs.add(applied());
         }
         if (!space.equals(disk)) {
             if (space.isFull() && !disk.isFull()) {
@@ -200,14 +207,18 @@ final class RaftAgent implements Stage {
                 inputs.add(new Input.DiskLeft(space.room()));
             }
             if (space.isScarce()) {
-                snapshots.onDiskScarce(raft.log().lastIndex(), rings.store().dataBytes());
+                snapshots.onDiskScarce(raft.log().lastIndex(), store.dataBytes());
             }
             disk = space;
             inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos()));
         }
         // Before hints about links: a late message of a dead leader would else pass for a sign of life.
-        rings.peers().drain(this::receive, RaftRings.PEER_MESSAGES_MAX);
-        rings.completions().drain(inputs::add, RaftRings.COMPLETIONS_MAX);
+        queues.peers().drain(this::receive, RaftQueues.PEER_MESSAGES_MAX);
+        queues.events().drain(inputs::add, RaftQueues.EVENTS_MAX);
+    }
+
+    private Input.Applied applied() {
+        return new Input.Applied(appliedIndex, store.dataBytes(), store.dataBytesMax());
     }
 
     private void receive(int from, PeerMessage message) {
@@ -223,7 +234,7 @@ final class RaftAgent implements Stage {
             // What is committed is looked up before it is read, and only as far as the journal has it: a committed
             // entry that waits to be written may find another one in its place there.
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
-            rings.repairs().ask(new PeerRepairs.Question(aside.from, request, committed));
+            queues.log().repairs.ask(new PeerRepairs.Question(aside.from, request, committed));
             snapshots.onWanted(request.lowestIndex());
         } else {
             placement.receive(now, aside.from, aside.message);
@@ -247,13 +258,13 @@ final class RaftAgent implements Stage {
             return;
         }
         installedLast = installed;
-        ReceivedSnapshot received = rings.received().get();
+        ReceivedSnapshot received = queues.log().received.get();
         if (!received.header().last().equals(installed)) {
             throw new IllegalStateException("installed " + installed + ", received " + received.header());
         }
         sessions.reset(received.header());
         received.sessions().forEach(sessions::restore);
-        rings.received().compareAndSet(received, null);
+        queues.log().received.compareAndSet(received, null);
         notedIndex = installed.index();
         snapshots.onInstalled(installed, received.bytes());
     }
@@ -277,15 +288,15 @@ final class RaftAgent implements Stage {
      */
     private void takeRequests() {
         if (takesRequests()) {
-            requests.take(now, rings.clients(), REQUESTS_A_TURN);
+            requests.take(now, queues.clients().requests(), REQUESTS_A_TURN);
         }
     }
 
     private boolean takesRequests() {
         return !raft.holdsRequests()
-                && rings.applier().hasRoom()
-                && rings.journal().hasRoom()
-                && rings.replies().hasRoomFor(RaftRings.REPLIES_MAX / 2);
+                && queues.applier().hasRoom()
+                && queues.log().persists.hasRoom()
+                && queues.clients().responses().hasRoomFor(RaftQueues.RESPONSES_MAX / 2);
     }
 
     private void handOver(Output output) {
@@ -300,10 +311,10 @@ final class RaftAgent implements Stage {
             }
         }
         sessions.onCommit(raft.commitIndex());
-        rings.time().offer(raft.durableTime());
+        queues.log().time.offer(raft.durableTime());
         if (handOverPersists()) {
             // Only behind the writes: a noted commit length must not be about an entry that still waits to be replaced.
-            rings.commitIndex().set(raft.commitIndex());
+            queues.log().commitIndex.set(raft.commitIndex());
         }
         handOverMessages(output);
         requests.openSessions(output.ready());
@@ -330,7 +341,7 @@ final class RaftAgent implements Stage {
             case AWAITS_MEMBERS -> logAwaited(raft.awaitedMembers());
             default -> {
                 LOGGER.warn("node {} has lost entries that it acknowledged in term {}", event.node(), event.term());
-                rings.sender().shutOut(event.node());
+                queues.sender().shutOut(event.node());
             }
         }
     }
@@ -352,40 +363,39 @@ final class RaftAgent implements Stage {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {
             publishedLease = lease;
-            rings.lease().set(lease);
+            published.lease.set(lease);
         }
-        rings.freshness().set(raft.freshness());
+        published.freshness.set(raft.freshness());
     }
 
     private void publishStatus() {
-        rings.status().set(NodeStatus.of(raft, publishedLease, rings.disk().get()));
+        published.status.set(
+                NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }
 
     /** Whether the journal has everything now. */
     private boolean handOverPersists() {
-        while (rings.journal().hasRoom()) {
+        while (queues.log().persists.hasRoom()) {
             Persist persist = raft.takePersist();
             if (persist == null) {
                 return true;
             }
-            if (!rings.journal().offer(persist)) {
-                throw new IllegalStateException("the journal's ring has one producer");
-            }
+            queues.log().persists.add(persist);
         }
         return false;
     }
 
     private void handOverMessages(Output output) {
-        rings.repairs().drainAnswers(answer -> rings.sender().send(answer.peer(), answer.reply()));
-        placement.send(rings.sender());
+        queues.log().repairs.drainAnswers(answer -> queues.sender().send(answer.peer(), answer.reply()));
+        placement.send(queues.sender());
         for (Output.Send send : output.messages()) {
-            boolean sent = rings.sender().send(send.to(), send.message());
+            boolean sent = queues.sender().send(send.to(), send.message());
             if (!sent && isRpc(send.message())) {
                 meter.onNotSent(send.to(), send.message());
                 listener.rpcFailed(send.to());
             }
         }
-        rings.sender().flush();
+        queues.sender().flush();
     }
 
     private static boolean isRpc(Message message) {
@@ -404,7 +414,7 @@ final class RaftAgent implements Stage {
         if (output.changesNoState() && !snapshots.isWanted(raft.commitIndex())) {
             return;
         }
-        if (!rings.applier().hasRoom()) {
+        if (!queues.applier().hasRoom()) {
             if (waitingForApplier == null) {
                 // Without the messages and all else that has left already.
                 waitingForApplier = new Output();
@@ -438,15 +448,12 @@ final class RaftAgent implements Stage {
                 writes,
                 verdicts,
                 reads);
-        if (!rings.applier().offer(batch)) {
-            throw new IllegalStateException("the applier's ring has one producer");
-        }
+        queues.applier().add(batch);
     }
 
     /** The snapshot to begin after the entries that are handed to the applier now, or null. */
     private SnapshotRequest snapshotDue(Output output) {
-        if (!snapshots.isDue(
-                output.committed(), raft.commitIndex(), rings.store().owesCleaning())) {
+        if (!snapshots.isDue(output.committed(), raft.commitIndex(), store.owesCleaning())) {
             return null;
         }
         long index = raft.commitIndex();
@@ -465,7 +472,7 @@ final class RaftAgent implements Stage {
         if (task instanceof Output.SnapshotFetch fetch) {
             snapshots.onWantedByFollower(fetch.leastIndex());
         }
-        if (rings.diskTasks().offer(task)) {
+        if (queues.log().diskTasks.offer(task)) {
             return;
         }
         // No room: as if the disk had nothing. A piece of a snapshot that is lost here is sent again.
@@ -481,9 +488,7 @@ final class RaftAgent implements Stage {
 
     private void handOverReplies() {
         for (Response reply : replies) {
-            if (!rings.replies().offer(reply)) {
-                throw new IllegalStateException("more replies than tickets");
-            }
+            queues.clients().responses().add(reply);
         }
         replies.clear();
     }

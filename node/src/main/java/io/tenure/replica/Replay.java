@@ -8,7 +8,6 @@ import io.tenure.model.SessionRecord;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.TimeReading;
-import io.tenure.server.HeapBudget;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.Journal;
@@ -40,8 +39,8 @@ final class Replay implements JournalVisitor {
         this.sessions = sessions;
         this.store = store;
         this.applier = applier;
-        this.filling =
-                new StoreLoader(store, background, () -> new StorageException("Can't start: " + HeapBudget.tooSmall()));
+        this.filling = new StoreLoader(
+                store, background, () -> new StorageException("Can't start: " + StoreLoader.heapTooSmall()));
     }
 
     /** Opens the journal of a node, which builds all of this. */

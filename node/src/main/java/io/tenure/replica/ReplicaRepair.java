@@ -5,7 +5,6 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.config.Settings;
 import io.tenure.raft.HardState;
-import io.tenure.raft.Input;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -19,8 +18,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A node that repairs its files, put together: a stage and the way to its peers, nothing else. Once {@code done} has run, the
- * folder is free and a {@link Replica} can be made. As there, production and simulation differ in the seams only.
+ * A replica while it repairs its data directory: one stage and its links to the peers. After {@code done} has run, the directory is
+ * unlocked and a {@link Replica} can open it.
  */
 public final class ReplicaRepair {
     private final Wakeup wakeup = new Wakeup();
@@ -36,8 +35,9 @@ public final class ReplicaRepair {
         new MembersFile(dependencies.disk(), settings.nodeFolder(), settings.nodeId())
                 .check(settings.memberIds(), settings.source().fileName());
         // Alone, it has nobody to break its word to.
-        HardState forgotten =
-                settings.members().size() > 1 ? HardState.forgotten(dependencies.leaseMillisMax()) : HardState.INITIAL;
+        HardState forgotten = settings.members().size() > 1
+                ? HardState.forgotten(dependencies.bounds().leaseMillisMax())
+                : HardState.INITIAL;
         Repair repair = Repair.open(
                 dependencies.disk(),
                 settings.nodeFolder(),
@@ -64,14 +64,15 @@ public final class ReplicaRepair {
                 0,
                 repair.isRejoining());
         KnownPeers known = new KnownPeers(List.of(), peers -> {}, settings.formatMax());
-        PeerInbox inbox = new PeerInbox(settings.peerIds(), RaftRings.PEER_MESSAGES_MAX, wakeup);
-        Inbox<Input> completions = new Inbox<>(RaftRings.COMPLETIONS_MAX, wakeup);
+        PeerInbox inbox = new PeerInbox(settings.peerIds(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
         stage = new RepairStage(
                 repair,
                 settings.peerIds(),
                 dependencies.clock(),
                 inbox,
-                dependencies.links().connect(identity, known, inbox, completions),
+                dependencies
+                        .links()
+                        .connect(identity, known, inbox, new LinkHints(new Inbox<>(RaftQueues.EVENTS_MAX, wakeup))),
                 () -> dependencies.afterDisk().accept(done));
     }
 

@@ -6,7 +6,6 @@ import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotTask;
 import io.tenure.model.SnapshotVisitor;
 import io.tenure.model.WrittenSnapshot;
-import io.tenure.server.HeapBudget;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -226,7 +225,7 @@ final class SnapshotStage implements Stage {
         StoreLoader filling = new StoreLoader(
                 store,
                 background,
-                () -> new JournalFailure("The leader's snapshot can't be loaded: " + HeapBudget.tooSmall(), null));
+                () -> new JournalFailure("The leader's snapshot can't be loaded: " + StoreLoader.heapTooSmall(), null));
         SnapshotHeader header = Snapshots.readInstalled(disk, folder, new Loading(filling));
         if (header.last().index() < loading.last().index()) {
             throw new JournalFailure(

@@ -72,4 +72,11 @@ final class StoreLoader {
     void finish() {
         steps.finish();
     }
+
+    /** The advice for an operator whose data does not fit. */
+    static String heapTooSmall() {
+        return "the keys and values do not fit in the heap of "
+                + (Runtime.getRuntime().maxMemory() >> 20)
+                + " MiB. Restart this node with a larger heap (-Xmx), as large as that of the other members";
+    }
 }

@@ -1,80 +1,59 @@
 package io.tenure.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.tenure.config.SettingsLimits;
 import io.tenure.kv.store.MemoryBounds;
 import java.lang.management.ManagementFactory;
 
 /**
- * How the JVM's heap is shared out. Keys and values get what is left of three quarters once the entries kept for slow peers, the table
- * of sessions, and all that has a limit of its own have had theirs; a quarter is for the collector to work in, and for watches, which take 20 MiB at most.
+ * Divides the memory of a process. A quarter of the heap is for the garbage collector, clients and watches. The replicas share the
+ * rest equally, and each gives its keys and values what its log window, session table and buffers leave.
+ *
+ * @param directBytes the limit on direct memory
+ * @param regionBytes the size of G1's regions, which large arrays occupy whole; 0 for other collectors
  */
-public final class HeapBudget {
-    /** Code, queues, buffers, what a snapshot is written from: what a node takes though it holds nothing, and twice that. */
-    private static final long REST_BYTES = 16 << 20;
+record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
+    /** Twice what an empty replica uses for code, queues and buffers. */
+    private static final long OVERHEAD_BYTES = 16 << 20;
 
-    /** Of the heap, for what is known of sessions; a snapshot that is written may keep as much, and so may one that is received. */
+    /** For the session table. A snapshot that is being written and one that is being received may each hold as much. */
     private static final int SESSIONS_SHARE = 32;
 
-    /** However much the others may take, as they seldom do. */
+    /** The other users seldom reach their limits, so the data always gets at least this share. */
     private static final int DATA_SHARE_MIN = 4;
 
-    /** Of the direct memory. The rest is for peers, the queue of requests and the disk. */
+    /** The rest of the direct memory is for peers, the request queue and the disk. */
     private static final int CLIENTS_DIRECT_SHARE = 4;
 
-    /** Of the heap: half of the quarter that keys and values never get. */
     private static final int CLIENTS_HEAP_SHARE = 8;
 
-    private HeapBudget() {}
-
-    /** What keys and values may take in this JVM. */
-    static MemoryBounds forData(SettingsLimits limits) {
-        return forData(bytes(), regionBytes(), limits.logWindowBytesMax());
+    static HeapBudget ofThisJvm() {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (jvm == null) {
+            return new HeapBudget(heapBytes, heapBytes, 0);
+        }
+        long directBytes = Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+        boolean isG1 = Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue());
+        return new HeapBudget(
+                heapBytes,
+                directBytes == 0 ? heapBytes : directBytes,
+                isG1 ? Integer.parseInt(jvm.getVMOption("G1HeapRegionSize").getValue()) : 0);
     }
 
-    /** The same in any JVM. */
-    static MemoryBounds forData(long heapBytes, int regionBytes, long logWindowBytesMax) {
-        long others = REST_BYTES + 3 * heapBytes / SESSIONS_SHARE + logWindowBytesMax;
-        long left = heapBytes / 4 * 3 - others;
-        return new MemoryBounds(Math.max(heapBytes / DATA_SHARE_MIN, left), heapBytes / 4 * 3, regionBytes);
+    /** The limits of each of so many replicas. */
+    MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
+        long bytes = heapBytes / replicas;
+        long heldBytesMax = bytes / 4 * 3;
+        long otherBytes = OVERHEAD_BYTES + 3 * bytes / SESSIONS_SHARE + logWindowBytesMax;
+        return new MemoryBounds(
+                Math.max(bytes / DATA_SHARE_MIN, heldBytesMax - otherBytes),
+                heldBytesMax,
+                regionBytes,
+                bytes / SESSIONS_SHARE / Long.BYTES);
     }
 
-    /** Request numbers that may be remembered, of all sessions together. */
-    public static long numbersMax() {
-        return bytes() / SESSIONS_SHARE / Long.BYTES;
-    }
-
-    /** The budget for clients. It may be used on the heap or off it, so it has to fit both. */
-    static long bytesHeldByClientsMax() {
-        HotSpotDiagnosticMXBean machine = machine();
-        long set = machine == null
-                ? 0
-                : Long.parseLong(machine.getVMOption("MaxDirectMemorySize").getValue());
-        return Math.min((set == 0 ? bytes() : set) / CLIENTS_DIRECT_SHARE, bytes() / CLIENTS_HEAP_SHARE);
-    }
-
-    /** What to do if keys and values don't fit. */
-    public static String tooSmall() {
-        return "the keys and values do not fit in the heap of " + (bytes() >> 20)
-                + " MiB. Restart this node with a larger heap (-Xmx), as large as that of the other members";
-    }
-
-    private static long bytes() {
-        return Runtime.getRuntime().maxMemory();
-    }
-
-    /** G1 gives an array of half a region or more whole regions; other collectors have none. */
-    private static int regionBytes() {
-        HotSpotDiagnosticMXBean machine = machine();
-        boolean regions = machine != null
-                && Boolean.parseBoolean(machine.getVMOption("UseG1GC").getValue());
-        return regions
-                ? Integer.parseInt(machine.getVMOption("G1HeapRegionSize").getValue())
-                : 0;
-    }
-
-    /** Null in a JVM of another kind. */
-    private static HotSpotDiagnosticMXBean machine() {
-        return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    /** Clients may use their budget on the heap or off it, so it has to fit both. */
+    long clientBytesMax() {
+        return Math.min(directBytes / CLIENTS_DIRECT_SHARE, heapBytes / CLIENTS_HEAP_SHARE);
     }
 }

@@ -12,7 +12,6 @@ import io.tenure.stage.TaskPipeline;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
-import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: one {@link ReplicaHost} after another. A run ends when it comes upon damage in its files; then this repairs them
- * from the peers and begins the next run, unaided, in the same process. Every other failure is the end.
+ * The life cycle of one replica in a process. If the replica finds corrupt files, this closes it, repairs them from the peers and
+ * opens it again, each time with a new {@link ReplicaHost}. Any other failure stops the node.
  */
 public final class TenureNode implements NodeProcess {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);
@@ -42,10 +41,9 @@ public final class TenureNode implements NodeProcess {
     private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Settings settings;
-    private final Clock clock = System::nanoTime;
-    private final ClientMemory clientMemory = new ClientMemory(HeapBudget.bytesHeldByClientsMax(), clock);
-    private final ExecutorService resolver;
-    private final ExecutorService background = prestarted(1, "tenure-background");
+    private final ProcessResources process;
+    private final boolean ownsProcess;
+    private final Clock clock;
 
     /** Opens, repairs and closes runs, one thing at a time; takes nothing more once it is shut down. */
     private final ExecutorService runner = new ThreadPoolExecutor(
@@ -54,14 +52,13 @@ public final class TenureNode implements NodeProcess {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            task -> daemon(task, "tenure-runner"),
+            task -> ProcessResources.daemon(task, "tenure-runner"),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    private final Network network;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final LatencyHistogram forces = new LatencyHistogram();
+    private final LatencyHistogram fsyncTimes = new LatencyHistogram();
     private final CorruptionHistory damages = new CorruptionHistory();
 
     /** When it was last told that there is no room; null if there was. Looked at by {@link #runner} only, as is all below. */
@@ -80,22 +77,31 @@ public final class TenureNode implements NodeProcess {
     /** Opened and closed by {@link #runner} only. */
     private volatile ReplicaHost run;
 
-    private TenureNode(Settings settings) {
+    private TenureNode(Settings settings, ProcessResources process, boolean ownsProcess) {
         this.settings = settings;
-        this.resolver = prestarted(Math.max(1, settings.peerIds().size()), "tenure-resolver");
-        this.network = Network.open(task -> new Thread(task, "tenure-network"), clock, resolver, clientMemory);
+        this.process = process;
+        this.ownsProcess = ownsProcess;
+        clock = process.clock;
     }
 
     /**
-     * Starts a node: recovers its folder, then listens, then takes part. If the folder must be repaired first, or the disk has no
-     * room for what is written at a start, this returns all the same: that takes as long as peers or operators do, and the
-     * node may be closed meanwhile.
+     * Starts a node that has the process to itself. If the data directory needs a repair or the disk is full, this returns before the
+     * node serves, because that takes as long as peers or operators do.
      *
      * @throws SettingsException if a port is taken; the message names it
      * @throws io.tenure.storage.format.StorageException if the folder can't be used; the message says what to do
      */
     public static TenureNode start(Settings settings) {
-        TenureNode node = new TenureNode(settings);
+        return start(new TenureNode(
+                settings, new ProcessResources(1, settings.peerIds().size()), true));
+    }
+
+    /** Like {@link #start(Settings)}, for a node that shares a process. The caller closes {@code process}. */
+    public static TenureNode start(Settings settings, ProcessResources process) {
+        return start(new TenureNode(settings, process, false));
+    }
+
+    private static TenureNode start(TenureNode node) {
         try {
             TaskPipeline.await(CompletableFuture.runAsync(node::openHttp, node.runner));
             TaskPipeline.await(CompletableFuture.runAsync(node::begin, node.runner));
@@ -109,18 +115,16 @@ public final class TenureNode implements NodeProcess {
     /** Before the folder is read, which takes a while with much data: who probes meanwhile must not find the node dead. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
-            httpNetwork = HttpPort.openNetwork(task -> new Thread(task, "tenure-http"), clock, resolver, clientMemory);
-            http = new HttpPort(
-                    httpNetwork,
-                    new Runs(),
-                    ReplicaHost.clientLimits(settings, FileDescriptors.connectionsMax(settings, false)));
-            OptionalPorts.open(settings, "http.port", bind, settings.http().optional(), http::open);
+            httpNetwork = HttpPort.openNetwork(task -> new Thread(task, "tenure-http"), process.network());
+            http = new HttpPort(httpNetwork, new Runs(), Listeners.clientLimits(settings, false));
+            Listeners.openOptional(settings, "http.port", bind, settings.http().optional(), http::open);
         });
     }
 
     /** Whichever run there is, as the HTTP port sees it. */
     private final class Runs implements Observed {
-        private final NodeMetrics metrics = new NodeMetrics(settings, clock, forces);
+        private final NodeMetrics metrics =
+                new NodeMetrics(settings, clock, fsyncTimes, process.network().traffic());
 
         private Optional<ReplicaHost.Open> open() {
             return Optional.ofNullable(run).flatMap(ReplicaHost::serving);
@@ -138,7 +142,7 @@ public final class TenureNode implements NodeProcess {
 
         @Override
         public String metrics() {
-            return metrics.read(open().map(ReplicaHost.Open::assembly).orElse(null), isRepairing());
+            return metrics.read(open().map(ReplicaHost.Open::replica).orElse(null), isRepairing());
         }
     }
 
@@ -157,7 +161,7 @@ public final class TenureNode implements NodeProcess {
     /** The run that comes now. */
     private ReplicaHost next() {
         attemptSinceNanos = clock.nanoTime();
-        run = new ReplicaHost(settings, clock, network, background, forces, this::fail);
+        run = new ReplicaHost(settings, process, fsyncTimes, this::fail);
         return run;
     }
 
@@ -263,9 +267,9 @@ public final class TenureNode implements NodeProcess {
             CompletableFuture.runAsync(this::endRun, runner).join();
         } finally {
             runner.shutdown();
-            network.close();
-            resolver.shutdown();
-            background.shutdown();
+            if (ownsProcess) {
+                process.close();
+            }
             stopped.countDown();
         }
     }
@@ -278,19 +282,5 @@ public final class TenureNode implements NodeProcess {
             http.close();
             httpNetwork.close();
         }
-    }
-
-    /** Has its threads from the start: later there may be none to be had, and a link would wait for its address for ever. */
-    private static ExecutorService prestarted(int threads, String name) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
-        pool.prestartAllCoreThreads();
-        return pool;
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

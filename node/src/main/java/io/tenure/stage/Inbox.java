@@ -35,6 +35,13 @@ public final class Inbox<T> {
         return true;
     }
 
+    /** Like {@link #offer}, for a queue that is sized so that it cannot be full. */
+    public void add(T item) {
+        if (!offer(item)) {
+            throw new IllegalStateException("the queue for " + item.getClass().getSimpleName() + " is full");
+        }
+    }
+
     /** Whether a slot is free, which only a single producer can rely on. If not, {@code room} is woken later. */
     public boolean hasRoom() {
         return hasRoomFor(1);

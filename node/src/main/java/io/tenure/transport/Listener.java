@@ -1,11 +1,7 @@
 package io.tenure.transport;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -13,12 +9,10 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.SocketErrors;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 
-/** A listening socket and the connections that came in by it. Not to be opened or closed on the event loop itself. */
+/** A listening socket and its accepted connections. Do not open or close it on the event loop. */
 public final class Listener {
-    private static final int BACKLOG = 1024;
-    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
-
     private final ChannelGroup accepted;
     private final Channel server;
 
@@ -35,32 +29,20 @@ public final class Listener {
      *     one more waits, not accepted, until another is closed
      * @throws BindException whose message names host and port, and why not
      */
-    public static Listener open(
-            Network network, HostPort bind, String who, int openMax, ChannelInitializer<SocketChannel> pipeline)
+    public static Listener open(Network network, HostPort bind, String who, int openMax, Consumer<SocketChannel> setUp)
             throws BindException {
         InetSocketAddress address = bind.resolve();
         if (address.isUnresolved()) {
             throw new BindException("can't listen on " + bind + " for " + who + ": unknown host " + bind.host());
         }
         ChannelGroup accepted = new DefaultChannelGroup(network.loop(), true);
-        ChannelFuture bound = new ServerBootstrap()
-                .group(network.loop(), network.loop())
-                .channel(network.transport().serverChannel())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        accepted.add(channel);
-                        acceptWhileBelow(openMax, channel.parent(), accepted);
-                        channel.closeFuture()
-                                .addListener(closed -> acceptWhileBelow(openMax, channel.parent(), accepted));
-                        channel.pipeline().addLast(pipeline);
-                    }
+        ChannelFuture bound = network.channels()
+                .listen(address, channel -> {
+                    accepted.add(channel);
+                    acceptWhileBelow(openMax, channel.parent(), accepted);
+                    channel.closeFuture().addListener(closed -> acceptWhileBelow(openMax, channel.parent(), accepted));
+                    setUp.accept(channel);
                 })
-                .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             BindException failed = new BindException(

@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cli.terminal.ProcessTree;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
 import io.tenure.client.recipes.FencedLock;

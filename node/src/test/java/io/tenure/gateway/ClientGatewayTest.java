@@ -37,7 +37,7 @@ public class ClientGatewayTest {
 
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 8, 4, 1000));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client client = node.gateway.connect(connection);
+    private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @Test
     void aLeaseReadIsAnsweredOnTheSpot() {
@@ -75,7 +75,7 @@ public class ClientGatewayTest {
     void busyWatchersDoNotKeepOtherRepliesWaiting() {
         node.lead(4);
         List<ClientGateway.Client> watchers = Stream.generate(
-                        () -> node.gateway.connect(new GatewayFixture.FakeConnection()))
+                        () -> node.gateway.connect(GatewayFixture.CALLER, new GatewayFixture.FakeConnection()))
                 .limit(300)
                 .toList();
         ClientRequest watch = ClientRequest.newBuilder()
@@ -103,7 +103,7 @@ public class ClientGatewayTest {
         node.gateway.onRequest(client, get(1, "name1"));
 
         assertThat(connection.sent).isEmpty();
-        assertThat(node.coreBellRings).isEqualTo(1);
+        assertThat(node.coreWakeups).isEqualTo(1);
         assertThat(node.drainRing()).containsExactly("READ name1 LEASE");
 
         node.done(12, 0, "Sam");

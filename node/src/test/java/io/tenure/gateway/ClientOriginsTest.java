@@ -62,7 +62,7 @@ final class ClientOriginsTest {
     void onlyWhatTheNodeServedAsLeaderCounts() {
         GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 8, 4, 1000));
         GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
-        ClientGateway.Client client = node.gateway.connect(connection);
+        ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
         node.follow(4, 0);
         node.gateway.onRequest(client, get());
         node.lead(5);

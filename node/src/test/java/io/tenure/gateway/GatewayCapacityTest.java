@@ -21,9 +21,9 @@ class GatewayCapacityTest {
     private final GatewayFixture.FakeConnection one = new GatewayFixture.FakeConnection();
     private final GatewayFixture.FakeConnection two = new GatewayFixture.FakeConnection();
     private final GatewayFixture.FakeConnection three = new GatewayFixture.FakeConnection();
-    private final ClientGateway.Client clientOne = node.gateway.connect(one);
-    private final ClientGateway.Client clientTwo = node.gateway.connect(two);
-    private final ClientGateway.Client clientThree = node.gateway.connect(three);
+    private final ClientGateway.Client clientOne = node.gateway.connect(GatewayFixture.CALLER, one);
+    private final ClientGateway.Client clientTwo = node.gateway.connect(GatewayFixture.CALLER, two);
+    private final ClientGateway.Client clientThree = node.gateway.connect(GatewayFixture.CALLER, three);
 
     @Test
     void aClientWithManyRequestsUnderWayIsNotReadFromButNotRefused() {

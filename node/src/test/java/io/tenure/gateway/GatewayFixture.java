@@ -5,6 +5,7 @@ import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.NodeStatus;
 import io.tenure.model.PlacementBoard;
+import io.tenure.model.Published;
 import io.tenure.model.Query;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
@@ -21,7 +22,6 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeable;
-import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -38,6 +38,8 @@ import org.agrona.DirectBuffer;
 
 /** Node 1 of three around a gateway: everything but the gateway is in the test's hands. */
 public final class GatewayFixture {
+    public static final Caller CALLER = new Caller(Caller.Port.CLIENT, "127.0.0.1:1");
+
     static final ClusterView CLUSTER = new ClusterView(
             "test",
             1,
@@ -47,9 +49,10 @@ public final class GatewayFixture {
                     2, new HostPort("node2", 7202))));
 
     public final Map<String, String> map = new HashMap<>();
-    public final AtomicReference<Lease> lease = new AtomicReference<>();
-    final AtomicReference<Freshness> freshness = new AtomicReference<>();
-    final AtomicReference<NodeStatus> status = new AtomicReference<>();
+    private final Published published = new Published();
+    public final AtomicReference<Lease> lease = published.lease;
+    final AtomicReference<Freshness> freshness = published.freshness;
+    final AtomicReference<NodeStatus> status = published.status;
     public final Deque<Long> tickets = new ArrayDeque<>();
     public final List<String> received = new ArrayList<>();
     final ClientRing ring;
@@ -57,8 +60,9 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
-    final PlacementBoard board = new PlacementBoard();
-    int coreBellRings;
+    final PlacementBoard board = published.placement;
+    RequestGate gate = RequestGate.OPEN;
+    int coreWakeups;
     public long lastTicket;
 
     /** A connection that keeps what it is told. */
@@ -107,27 +111,19 @@ public final class GatewayFixture {
                 return map.containsKey(text) ? KeyValue.of(text, map.get(text)) : null;
             }
         };
-        LeaseRead leaseRead = new LeaseRead(lease::get, store, () -> nowNanos, KeyHash::of);
-        GatewaySeams seams = new GatewaySeams(
-                ring,
-                () -> coreBellRings++,
-                this::tookTransfer,
-                replies,
-                status::get,
-                freshness::get,
-                0.01,
-                store,
-                () -> nowNanos,
-                board,
-                () -> "",
-                Map.of("answers", () -> 42),
-                new HistoryFeed(2 << 20, () -> {}, () -> {}),
-                new Inbox<>(2, () -> {}));
         gateway = new ClientGateway(
                 CLUSTER,
-                leaseRead,
-                seams,
+                () -> nowNanos,
+                new ClientQueues(
+                        ring,
+                        () -> coreWakeups++,
+                        this::tookTransfer,
+                        replies,
+                        new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        new Inbox<>(2, () -> {})),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42)),
                 limits,
+                (caller, keys) -> gate.refusal(caller, keys),
                 (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));
     }
 

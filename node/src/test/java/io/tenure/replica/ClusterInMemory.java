@@ -5,11 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
-import io.tenure.config.SettingsTiming;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientReply;
@@ -19,11 +19,9 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PeerFrame;
-import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.server.warmup.MemoryDisk;
-import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
@@ -67,12 +65,10 @@ final class ClusterInMemory {
                             disks.computeIfAbsent(id, each -> new MemoryDisk()),
                             () -> now,
                             random.split(),
-                            SettingsTiming.LEASE_MILLIS_MAX,
-                            this::connect,
-                            Runnable::run));
+                            this::connect));
         }
 
-        private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Inbox<Input> completions) {
+        private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, LinkListener listener) {
             inbox = peers;
             return this;
         }

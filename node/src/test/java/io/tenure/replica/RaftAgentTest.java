@@ -9,15 +9,15 @@ import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.config.Settings;
+import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.Write;
 import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.DiskSpace;
-import io.tenure.model.PendingClusterTime;
 import io.tenure.model.PlacementBoard;
+import io.tenure.model.Published;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.protocol.proto.ClientRequest;
@@ -50,7 +50,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -65,12 +64,13 @@ final class RaftAgentTest {
             """;
 
     private final PeerInbox peers = new PeerInbox(List.of(1, 2), 16, () -> {});
-    private final Inbox<Persist> journal = new Inbox<>(16, () -> {});
-    private final PeerRepairs repairs = new PeerRepairs(() -> {}, () -> {});
-    private final AtomicLong persistedSeq = new AtomicLong();
+    private final LogQueues log = new LogQueues(new Wakeups(), TimeReading.ZERO);
+    private final Inbox<Persist> journal = log.persists;
+    private final PeerRepairs repairs = log.repairs;
+    private final AtomicLong persistedSeq = log.persistedSeq;
     private final ClientRing clients = new ClientRing(1 << 16, 1 << 20);
     private final Inbox<ApplyBatch> applier = new Inbox<>(16, () -> {});
-    private final Inbox<Response> replies = new Inbox<>(RaftRings.REPLIES_MAX, () -> {});
+    private final Inbox<Response> replies = new Inbox<>(RaftQueues.RESPONSES_MAX, () -> {});
     private final List<PeerMessage> sent = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
     private final StateMachine store = new StateMachine();
@@ -341,30 +341,19 @@ final class RaftAgentTest {
                 new SplittableRandom(1),
                 0);
         settings.peerIds().forEach(peer -> raft.step(0, new Input.KnownEmpty(peer)));
-        RaftRings rings = new RaftRings(
-                peers,
-                clients,
-                new Inbox<>(16, () -> {}),
-                persistedSeq,
-                journal,
-                new Inbox<>(16, () -> {}),
-                repairs,
-                new Notes(),
-                applier,
-                replies,
-                new AtomicReference<>(),
-                new AtomicReference<>(),
-                new AtomicLong(),
-                new AtomicReference<>(),
-                new AtomicReference<>(),
-                store,
-                new AtomicReference<>(DiskSpace.UNKNOWN),
-                new PendingClusterTime(TimeReading.ZERO, () -> {}),
-                new Inbox<>(16, () -> {}));
+        ClientQueues clientQueues =
+                new ClientQueues(clients, () -> {}, transfer -> false, replies, null, new Inbox<>(16, () -> {}));
+        RaftQueues queues = new RaftQueues(peers, new Notes(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
         return new RaftAgent(
-                raft, new SessionTable(16, 16), snapshots, placement, rules(), clock::get, rings, new Silent());
+                raft,
+                new RaftAgent.State(store, new SessionTable(16, 16), snapshots, new Published()),
+                placement,
+                rules(),
+                clock::get,
+                queues,
+                new Silent());
     }
 
     private static TransactionRules rules() {

@@ -10,12 +10,19 @@ final class HeapBudgetTest {
 
     @Test
     void keysAndValuesGetWhatTheOthersLeave() {
-        MemoryBounds small = HeapBudget.forData(128 * MIB, 0, 16 * MIB);
+        MemoryBounds small = new HeapBudget(128 * MIB, 0, 0).forReplica(1, 16 * MIB);
         assertThat(small.dataBytesMax()).isBetween(48 * MIB, 64 * MIB);
         assertThat(small.heldBytesMax()).isEqualTo(96 * MIB);
-        assertThat(HeapBudget.forData(4096 * MIB, 0, 16 * MIB).dataBytesMax()).isGreaterThan(2600 * MIB);
-        assertThat(HeapBudget.forData(64 * MIB, 0, 64 * MIB).dataBytesMax())
+        assertThat(new HeapBudget(4096 * MIB, 0, 0).forReplica(1, 16 * MIB).dataBytesMax())
+                .isGreaterThan(2600 * MIB);
+        assertThat(new HeapBudget(64 * MIB, 0, 0).forReplica(1, 64 * MIB).dataBytesMax())
                 .as("limits that leave nothing")
                 .isEqualTo(16 * MIB);
+    }
+
+    @Test
+    void replicasShareTheHeapEqually() {
+        assertThat(new HeapBudget(512 * MIB, 0, 0).forReplica(2, 16 * MIB))
+                .isEqualTo(new HeapBudget(256 * MIB, 0, 0).forReplica(1, 16 * MIB));
     }
 }

@@ -14,12 +14,14 @@ final class ReplicaHostTest {
     @Test
     void aFailedDiskIsToldEvenAfterAnotherFailure() {
         List<Throwable> told = new ArrayList<>();
-        ReplicaHost run = new ReplicaHost(null, null, null, null, null, told::add);
         Throwable first = new IllegalStateException("first");
         Throwable disk = new JournalFailure("no force", new IOException("today"));
-        run.fail(first);
-        run.fail(new IllegalStateException("second"));
-        run.fail(disk);
+        try (ProcessResources process = new ProcessResources(1, 1)) {
+            ReplicaHost run = new ReplicaHost(null, process, null, told::add);
+            run.fail(first);
+            run.fail(new IllegalStateException("second"));
+            run.fail(disk);
+        }
         assertThat(told).containsExactly(first, disk);
     }
 }

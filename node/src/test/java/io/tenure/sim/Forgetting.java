@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.replica.SimulatedReplica;
+import io.tenure.server.cli.RejoinCommand;
 import io.tenure.storage.format.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -238,8 +238,8 @@ final class Forgetting {
         }
         SimNode node = world.nodes().get(forgetful);
         try {
-            SimulatedReplica.rejoin(
-                    node.settings, node.disk.mount(), random, world.scenario().leaseMillisMax());
+            RejoinCommand.begin(
+                    node.disk.mount(), node.settings, random, world.scenario().leaseMillisMax());
         } catch (StorageException e) {
             if (!SimulatedFailure.isCauseOf(e)) {
                 throw new Violation("Recovers", node + " can't rejoin: " + e.getMessage());

@@ -3,7 +3,7 @@ package io.tenure.sim;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
-import io.tenure.replica.SimulatedReplica;
+import io.tenure.replica.Dependencies;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -353,8 +353,8 @@ final class Scenario {
     }
 
     /** What the settings of a node don't say. */
-    SimulatedReplica.Bounds bounds(MemoryBounds memory) {
-        return new SimulatedReplica.Bounds(leaseMillisMax(), sentMax, memory);
+    Dependencies.Bounds bounds(MemoryBounds memory) {
+        return new Dependencies.Bounds(leaseMillisMax(), sentMax, memory);
     }
 
     /** No node ever asks for a longer lease. */

@@ -2,6 +2,7 @@ package io.tenure.sim;
 
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.GatewayFixture;
 import io.tenure.model.Response;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
@@ -68,7 +69,7 @@ final class SimLink implements ClientConnection {
             }
             process = found;
             onGatewayThread(() -> {
-                handle = process.gateway().connect(this);
+                handle = process.gateway().connect(GatewayFixture.CALLER, this);
                 HelloReply hello = HelloReply.newBuilder()
                         .setAccepted(true)
                         .setProtocolVersion(ProtocolVersion.CURRENT)

@@ -1,6 +1,7 @@
 package io.tenure.sim;
 
 import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -10,10 +11,11 @@ import io.tenure.protocol.FrameException;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
-import io.tenure.replica.SimulatedRepair;
-import io.tenure.replica.SimulatedReplica;
-import io.tenure.replica.SimulatedReplica.Part;
-import io.tenure.stage.Inbox;
+import io.tenure.replica.Dependencies;
+import io.tenure.replica.Replica;
+import io.tenure.replica.Replica.Part;
+import io.tenure.replica.ReplicaRepair;
+import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
@@ -42,7 +44,7 @@ final class SimProcess {
     private final SimNode node;
     private final RandomGenerator random;
     private final PeerCodec codec;
-    private final SimulatedReplica assembly;
+    private final Replica replica;
     private final SimThread repairThread; // null unless the folder is damaged
     private final SimThread raftThread;
     private final SimThread gatewayThread;
@@ -51,11 +53,10 @@ final class SimProcess {
     private final SimThread dumpThread;
     private final SimThread snapshotThread;
     private final SimThread scrubThread;
-    private final SimulatedReplica.Bounds bounds;
+    private final Dependencies.Bounds bounds;
     private SimDoor door;
     private SimOutbox outbox;
     private PeerInbox peers;
-    private Inbox<Input> completions;
     private boolean alive = true;
     private boolean serving;
     private long pausedUntil;
@@ -81,18 +82,11 @@ final class SimProcess {
         this.codec = new PeerCodec(node.id);
         Disk disk = node.disk.mount();
         bounds = world.scenario().bounds(node.room);
-        assembly = assemble(settings, disk);
-        if (assembly == null) {
-            repairThread = thread(new SimulatedRepair(
-                            settings,
-                            disk,
-                            this::readClock,
-                            random,
-                            bounds,
-                            this::connect,
-                            this::afterDisk,
-                            () -> world.onRepaired(this))
-                    .stage());
+        replica = assemble(settings, disk);
+        if (replica == null) {
+            repairThread = thread(
+                    new ReplicaRepair(settings, dependencies(disk, this::readClock), 0, () -> world.onRepaired(this))
+                            .repairStage());
             raftThread = repairThread;
             gatewayThread = repairThread;
             applierThread = repairThread;
@@ -103,13 +97,13 @@ final class SimProcess {
             return;
         }
         repairThread = null;
-        Part raft = assembly.raftStage();
-        Part gateway = assembly.gatewayStage();
-        Part applier = assembly.applierStage();
-        logThread = thread(assembly.logStage());
-        dumpThread = thread(assembly.dumpStage());
-        snapshotThread = thread(assembly.snapshotStage());
-        scrubThread = thread(assembly.scrubStage());
+        Part raft = replica.raftStage();
+        Part gateway = replica.gatewayStage();
+        Part applier = replica.applierStage();
+        logThread = thread(replica.logStage());
+        dumpThread = thread(replica.dumpStage());
+        snapshotThread = thread(replica.snapshotStage());
+        scrubThread = thread(replica.scrubStage());
         if (world.scenario().habits(node.id, node.lives).sharedThread()) {
             raftThread = thread(gateway, raft, applier);
             gatewayThread = raftThread;
@@ -122,21 +116,18 @@ final class SimProcess {
     }
 
     /** Null if the folder is damaged: then it is repaired first. */
-    private SimulatedReplica assemble(Settings settings, Disk disk) {
+    private Replica assemble(Settings settings, Disk disk) {
         try {
-            return new SimulatedReplica(
-                    settings,
-                    disk,
-                    () -> node.onClockRead(readClock()),
-                    random,
-                    bounds,
-                    this::connect,
-                    this::afterDisk);
+            return new Replica(settings, dependencies(disk, () -> node.onClockRead(readClock())));
         } catch (CorruptionException e) {
             world.rot().explains(node, e);
             world.story().tell(world.timeline().now(), node + " repairs itself: " + e.getMessage());
             return null;
         }
+    }
+
+    private Dependencies dependencies(Disk disk, Clock clock) {
+        return new Dependencies(disk, clock, random, bounds, this::connect, this::afterDisk, Runnable::run);
     }
 
     /** Whether it repairs its files, and takes no part. */
@@ -152,9 +143,9 @@ final class SimProcess {
             repairThread.start();
             return;
         }
-        node.raft = assembly.raft();
-        node.lease = assembly.lease();
-        node.store = assembly.store();
+        node.raft = replica.raft();
+        node.lease = replica.published().lease;
+        node.store = replica.store();
         world.witness().started(node);
         threads().forEach(SimThread::start);
     }
@@ -173,12 +164,12 @@ final class SimProcess {
     }
 
     ClientGateway gateway() {
-        return assembly.gateway();
+        return replica.gateway();
     }
 
     /** Times that it has read all its files and found them good. */
     long scrubPasses() {
-        return assembly.scrubPasses();
+        return replica.scrubPasses();
     }
 
     SimThread gatewayThread() {
@@ -243,7 +234,7 @@ final class SimProcess {
 
     /** Closes the journal, as production does at a stop. */
     void closeJournal() {
-        assembly.logStage().stage().onClose();
+        replica.logStage().stage().onClose();
     }
 
     /** A frame of a peer arrived. */
@@ -272,13 +263,13 @@ final class SimProcess {
     /** Tells the core something that may be lost. */
     void tell(Input hint) {
         if (isServing()) {
-            completions.offer(hint);
+            replica.offer(hint);
         }
     }
 
     /** Leads no more, as at a stop; done when it may end. */
     CompletableFuture<Void> resign(long patienceNanos) {
-        return assembly.resign(patienceNanos);
+        return replica.resign(patienceNanos);
     }
 
     /** Runs a turn of a thread; false if the process died in it. */
@@ -306,7 +297,7 @@ final class SimProcess {
             return goesOn;
         }
         boolean isRaft =
-                thread == raftThread && part.stage() == assembly.raftStage().stage();
+                thread == raftThread && part.stage() == replica.raftStage().stage();
         inRaftTurn = isRaft;
         raftTurnIsOpen |= isRaft;
         clockReadsInRaftTurn = isRaft ? 0 : clockReadsInRaftTurn;
@@ -337,8 +328,8 @@ final class SimProcess {
             thread.ring();
             return;
         }
-        boolean leaves = part.stage() == assembly.gatewayStage().stage()
-                || part.stage() == assembly.applierStage().stage();
+        boolean leaves = part.stage() == replica.gatewayStage().stage()
+                || part.stage() == replica.applierStage().stage();
         if (inRaftTurn && leaves) {
             world.leasePublishedFirst().onLeaving(node, part.stage().roleName());
         }
@@ -354,10 +345,9 @@ final class SimProcess {
         }
     }
 
-    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, Inbox<Input> newCompletions) {
+    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, LinkListener unused) {
         door = new SimDoor(world, node, self, known);
         peers = newPeers;
-        completions = newCompletions;
         outbox = new SimOutbox(world, this, door, codec);
         return outbox;
     }

@@ -1,6 +1,6 @@
 package io.tenure.sim;
 
-import io.tenure.replica.SimulatedReplica.Part;
+import io.tenure.replica.Replica.Part;
 import io.tenure.stage.Stage;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,7 +40,7 @@ final class SimThread {
     /** Answers the bells of its stages from now on. */
     void start() {
         for (Part part : parts) {
-            part.bell().connect(() -> process.onBell(this, part));
+            part.wakeup().connect(() -> process.onBell(this, part));
         }
         ring();
     }

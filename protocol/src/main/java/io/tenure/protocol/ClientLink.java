@@ -1,13 +1,10 @@
 package io.tenure.protocol;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.socket.SocketChannel;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
@@ -22,7 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /** One connection to the client port of a node: of the SDK, or of a node that forwards. Event loop only. */
-public final class ClientLink {
+public final class ClientLink implements Link {
     /** Who wants to know. Not called after {@link #close()}. */
     public interface Listener {
         void connected(int connection, HelloReply hello);
@@ -47,7 +44,8 @@ public final class ClientLink {
 
     private final int connection;
     private final Listener listener;
-    private Bootstrap bootstrap;
+    private final Channels channels;
+    private final int connectMillisMax;
     private final Queue<SocketAddress> untried = new ArrayDeque<>();
     /** Being opened, or open and without an answer yet. */
     private final List<Channel> candidates = new ArrayList<>(1);
@@ -59,14 +57,15 @@ public final class ClientLink {
 
     private boolean closed;
 
-    public ClientLink(int connection, Listener listener) {
+    public ClientLink(int connection, Listener listener, Channels channels, int connectMillisMax) {
+        this.channels = channels;
+        this.connectMillisMax = connectMillisMax;
         this.connection = connection;
         this.listener = listener;
     }
 
     /** Connects to whichever of a node's addresses answers first. */
-    public void open(Bootstrap withOptions, List<? extends SocketAddress> addresses) {
-        bootstrap = withOptions;
+    public void open(List<? extends SocketAddress> addresses) {
         untried.addAll(addresses);
         tryNext();
     }
@@ -76,21 +75,12 @@ public final class ClientLink {
         if (closed || channel != null || untried.isEmpty()) {
             return;
         }
-        ChannelFuture opening = bootstrap
-                .clone()
-                .handler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel opened) {
-                        FrameDecoder decoder = ConnectHandshake.newDecoder();
-                        opened.pipeline()
-                                .addLast(decoder)
-                                .addLast(ENCODER)
-                                .addLast(new ConnectHandshake(
-                                        decoder, HELLO, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null))
-                                .addLast(new Events());
-                    }
-                })
-                .connect(untried.remove());
+        ChannelFuture opening = channels.connect(untried.remove(), connectMillisMax, opened -> {
+            FrameDecoder decoder = ConnectHandshake.newDecoder();
+            ConnectHandshake handshake =
+                    new ConnectHandshake(decoder, HELLO, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null);
+            opened.pipeline().addLast(decoder, ENCODER, handshake, new Events());
+        });
         candidates.add(opening.channel());
         opening.addListener((ChannelFutureListener) future -> {
             if (!future.isSuccess()) {
@@ -124,6 +114,7 @@ public final class ClientLink {
         }
     }
 
+    @Override
     public void send(ClientRequest request) {
         requests.add(request);
     }
@@ -133,12 +124,14 @@ public final class ClientLink {
         return channel == null || !channel.isActive() ? 0 : channel.bytesBeforeWritable();
     }
 
+    @Override
     public void flush() {
         if (requests != null) {
             requests.flush();
         }
     }
 
+    @Override
     public void close() {
         closed = true;
         dropCandidates();

@@ -2,17 +2,20 @@ package io.tenure.bench.jmh;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.ClusterView;
+import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.GatewayLimits;
-import io.tenure.gateway.GatewaySeams;
 import io.tenure.gateway.LeaseRead;
+import io.tenure.gateway.ReplicaView;
+import io.tenure.gateway.RequestGate;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.NodeStatus;
-import io.tenure.model.PlacementBoard;
+import io.tenure.model.Published;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -90,27 +93,24 @@ public class LeaseReadBenchmark extends Forked {
                 MemoryUse.UNKNOWN,
                 null);
         leaseRead = new LeaseRead(lease::get, store, System::nanoTime, KeyHash::of);
+        Published published = new Published();
+        published.lease.set(lease.get());
+        published.status.set(status);
         gateway = new ClientGateway(
                 new ClusterView("benchmark", 0, new TreeMap<>()),
-                leaseRead,
-                new GatewaySeams(
+                System::nanoTime,
+                new ClientQueues(
                         new ClientRing(1 << 16, 1 << 10),
                         () -> {},
                         transfer -> false,
                         new Inbox<>(2, () -> {}),
-                        () -> status,
-                        () -> null,
-                        0.01,
-                        store,
-                        System::nanoTime,
-                        new PlacementBoard(),
-                        () -> "",
-                        Map.of(),
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
                         new Inbox<>(2, () -> {})),
+                new ReplicaView(store, published, 0.01, () -> "", Map.of()),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
+                RequestGate.OPEN,
                 (operation, key, value) -> {});
-        client = gateway.connect(answer);
+        client = gateway.connect(new Caller(Caller.Port.CLIENT, "benchmark"), answer);
         keyBytes =
                 keys.stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
         requests = keys.stream()

@@ -1,23 +1,16 @@
 package io.tenure.api.http;
 
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
-import io.tenure.stage.Clock;
-import io.tenure.transport.ClientMemory;
-import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServerLimits;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,9 +51,9 @@ public final class HttpPort {
      * Starts the event loop for a port. It uses NIO, because Netty's epoll transport reads all input of a half-closed connection
      * regardless of back-pressure, and then cannot wait for that connection to become writable.
      */
-    public static Network openNetwork(ThreadFactory threads, Clock clock, Executor resolver, ClientMemory memory) {
-        EventLoop loop = Transport.NIO.newGroup(1, threads).next();
-        return new Network(loop, Transport.NIO, clock, resolver, new ClientTurns(loop, clock), memory);
+    public static Network openNetwork(ThreadFactory threads, Network main) {
+        return new Network(
+                Transport.NIO.newGroup(1, threads).next(), Transport.NIO, main.clock(), main.resolver(), main.memory());
     }
 
     /**
@@ -78,19 +71,16 @@ public final class HttpPort {
                 sparseLog,
                 limits.valueBytesMax());
         int openMax = limits.connectionsMax() + SPARE_CONNECTIONS;
-        listener = Listener.open(network, bind, "HTTP", openMax, new ChannelInitializer<SocketChannel>() {
-            @Override
-            protected void initChannel(SocketChannel channel) {
-                channel.config()
-                        .setAllowHalfClosure(true)
-                        .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
-                port.limit().add(channel);
-                channel.pipeline()
-                        .addLast(
-                                new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
-                                new HttpResponseEncoder(),
-                                new HttpConnection(port, channel));
-            }
+        listener = Listener.open(network, bind, "HTTP", openMax, channel -> {
+            channel.config()
+                    .setAllowHalfClosure(true)
+                    .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+            port.limit().add(channel);
+            channel.pipeline()
+                    .addLast(
+                            new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
+                            new HttpResponseEncoder(),
+                            new HttpConnection(port, channel));
         });
     }
 

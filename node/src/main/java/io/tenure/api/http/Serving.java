@@ -3,6 +3,7 @@ package io.tenure.api.http;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.forward.GatewayLink;
 import io.tenure.client.logic.Result;
+import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -77,9 +78,9 @@ public final class Serving {
     private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         network.loop().execute(() -> {
-            GatewayLink link = new GatewayLink(gateway, reply::complete);
-            link.ask(request.build());
-            link.endTurn();
+            GatewayLink link = new GatewayLink(gateway, new Caller(Caller.Port.HTTP, "health check"), reply::complete);
+            link.send(request.build());
+            link.flush();
         });
         return reply;
     }

@@ -1,11 +1,11 @@
 package io.tenure.api.redis;
 
 import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Size;
-import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
@@ -159,7 +159,7 @@ final class Batch {
 
     private Reply insteadOfResults(Result result) {
         if (result instanceof Result.Failed failed) {
-            return (writes ? CommandException.of(session, failed) : CommandException.ofRead(session, failed)).reply();
+            return (writes ? Failures.of(session, failed) : Failures.ofRead(session, failed)).reply();
         }
         boolean isAborted =
                 result instanceof Result.Judged evaluated && !evaluated.reply().getHeld() && !conditions.isEmpty();

@@ -3,6 +3,7 @@ package io.tenure.api.redis;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.tenure.api.redis.command.Plan;
+import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
@@ -48,7 +49,7 @@ final class CommandPipeline {
     }
 
     private final Session session;
-    private final RedisPort port;
+    private final PortState port;
     private final ClientTurns turns;
     private final RequestReader reader;
     private final SocketOutput output;
@@ -132,7 +133,7 @@ final class CommandPipeline {
             handle.run();
         } else if (isWaiting) {
             return State.WAITS;
-        } else if (session.hasQuit || port.isDraining()) {
+        } else if (session.hasQuit || port.isDraining) {
             return State.ENDED;
         } else if (!batches.isEmpty()) {
             send(batches.poll());
@@ -157,7 +158,7 @@ final class CommandPipeline {
             if (request == null) {
                 return reader.isPaused();
             }
-            port.onCommandRead();
+            port.commandsRead++;
             if (gathering != null || !answerAtOnce(request)) {
                 commandBytes += request.heldBytes();
                 setNext(plan(request));
@@ -210,10 +211,14 @@ final class CommandPipeline {
                 && !session.multi().isOpen()
                 && !session.onlyListens()
                 && !session.state.hasSelectFailed
-                && request.array(1).length <= Limits.KEY_BYTES_MAX
                 && port.node()
                         .gateway()
-                        .readAtOnce(request.array(1), session.writtenIndex(), session.stalenessMillisMax(), writeFound);
+                        .readAtOnce(
+                                session.caller(),
+                                request.array(1),
+                                session.writtenIndex(),
+                                session.stalenessMillisMax(),
+                                writeFound);
     }
 
     private Task plan(Request request) {

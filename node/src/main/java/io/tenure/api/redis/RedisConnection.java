@@ -8,10 +8,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.redis.CommandPipeline.State;
+import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
+import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -35,7 +37,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     private static final int STALL_SECONDS_MAX = 10;
 
     private final Session session;
-    private final RedisPort port;
+    private final PortState port;
+    private final RateLimitedLog log;
     private final ClientTurns turns;
     private final Runnable turn = this::takeTurn;
     private ChannelHandlerContext context;
@@ -49,27 +52,24 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     private boolean isClosing;
     private ScheduledFuture<?> stall;
 
-    RedisConnection(Session session) {
+    RedisConnection(Session session, RateLimitedLog log) {
+        this.log = log;
         this.session = session;
         this.port = session.port();
         this.turns = port.node().network().turns();
-    }
-
-    Session session() {
-        return session;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         input = new SocketInput(ctx.alloc());
-        output = new SocketOutput(ctx, port.unreadBytesMax());
+        output = new SocketOutput(ctx, port.clientLimits().unreadBytesMax());
         pipeline = new CommandPipeline(session, output, this::askForTurn);
         memory = port.node().network().memory().open(ctx.channel(), "Redis");
         session.countMemoryIn(this);
         // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
         ctx.channel().closeFuture().addListener(closed -> onClosed());
-        if (!port.admit(this)) {
+        if (!port.admit(session)) {
             new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
             session.hasQuit = true;
         }
@@ -214,7 +214,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     }
 
     private void onStall() {
-        port.sparseLog().warn("closed Redis connection {}: the client is not reading its replies", remoteAddress());
+        log.warn("closed Redis connection {}: the client is not reading its replies", remoteAddress());
         close();
     }
 
@@ -223,7 +223,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         if (cause instanceof IOException) {
             LOGGER.debug("Redis connection {} failed: {}", remoteAddress(), cause.toString());
         } else {
-            port.sparseLog().warn("closed Redis connection {}", remoteAddress(), cause);
+            log.warn("closed Redis connection {}", remoteAddress(), cause);
         }
         close();
     }
@@ -255,7 +255,5 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        port.onClosed(this);
-    }
+    public void channelInactive(ChannelHandlerContext ctx) {}
 }

@@ -6,8 +6,14 @@ package io.tenure.kv.store;
  * @param dataBytesMax the size up to which the data may grow
  * @param heldBytesMax the hard limit, which applies even to a node that accepts no writes
  * @param regionBytes the GC's region size, to which large arrays are rounded up; 0 if they are not
+ * @param requestIdsMax how many request IDs the session table may hold
  */
-public record MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
+public record MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes, long requestIdsMax) {
     /** For a node whose memory is not looked at. */
     public static final MemoryBounds NONE = new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+    /** Without a limit on request IDs. */
+    public MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
+        this(dataBytesMax, heldBytesMax, regionBytes, Long.MAX_VALUE);
+    }
 }

@@ -15,6 +15,7 @@ import io.tenure.replica.RaftMeter;
 import io.tenure.replica.Replica;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
+import io.tenure.transport.Traffic;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
@@ -31,9 +32,11 @@ public final class NodeMetrics {
     private final Settings settings;
     private final Clock clock;
     private final LatencyHistogram forces;
+    private final Traffic traffic;
     private final String version = TenureVersion.current();
 
-    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram forces) {
+    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram forces, Traffic traffic) {
+        this.traffic = traffic;
         this.settings = settings;
         this.clock = clock;
         this.forces = forces;
@@ -42,7 +45,7 @@ public final class NodeMetrics {
     /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
     public String read(Replica replica, boolean isRepairing) {
         MetricText text = new MetricText();
-        NodeStatus status = replica == null ? null : replica.status().get();
+        NodeStatus status = replica == null ? null : replica.published().status.get();
         text.gauge(
                 "tenure_server_id",
                 "Always 1. The labels identify the node.",
@@ -66,7 +69,7 @@ public final class NodeMetrics {
         if (status != null) {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
-            addLease(text, replica.lease().get(), replica.raftMeter());
+            addLease(text, replica.published().lease.get(), replica.raftMeter());
             addPeers(text, replica.raftMeter());
             addClients(text, replica.gateway().meter());
             addReads(text, replica.gateway().meter());
@@ -187,7 +190,7 @@ public final class NodeMetrics {
         });
     }
 
-    private static void addClients(MetricText text, GatewayMeter meter) {
+    private void addClients(MetricText text, GatewayMeter meter) {
         text.counter(
                 "tenure_server_proposals_failed",
                 "Writes that the leader refused, or whose outcome it could not determine.",
@@ -202,11 +205,11 @@ public final class NodeMetrics {
         text.counter(
                 "tenure_network_client_grpc_received_bytes",
                 "Bytes received on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
-                meter.traffic().receivedBytes());
+                traffic.receivedBytes());
         text.counter(
                 "tenure_network_client_grpc_sent_bytes",
                 "Bytes sent on the client and Redis ports. Only the name refers to gRPC, to match etcd's.",
-                meter.traffic().sentBytes());
+                traffic.sentBytes());
         for (Outcome outcome : Outcome.values()) {
             if (outcome != Outcome.UNRECOGNIZED && outcome != Outcome.OUTCOME_UNSPECIFIED) {
                 text.counter(

@@ -5,7 +5,6 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
-import io.tenure.config.SettingsTiming;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -81,9 +80,7 @@ final class ServingWarmup {
                         new MemoryDisk(),
                         () -> now,
                         new SplittableRandom(0),
-                        SettingsTiming.LEASE_MILLIS_MAX,
-                        (self, known, peers, completions) -> new NoPeers(),
-                        Runnable::run));
+                        (self, known, peers, listener) -> new NoPeers()));
         client = new MemoryClient(node.identity(), node.gateway(), VALUE_BYTES_MAX);
     }
 

@@ -60,7 +60,7 @@ public final class LogAgent implements Stage {
      * @param written what the snapshot stage has written
      * @param received takes what was received of a leader and verified, before the core learns of it
      */
-    public record SnapshotSeams(
+    public record SnapshotQueues(
             long keepLogBytes, Inbox<WrittenSnapshot> written, Consumer<ReceivedSnapshot> received) {}
 
     private final Journal journal;
@@ -71,8 +71,8 @@ public final class LogAgent implements Stage {
     private final LongConsumer persisted;
     private final Consumer<Input> completions;
     private final SnapshotWork snapshots;
-    private final PeerSeams peers;
-    private final KeySeams keys;
+    private final Peers peers;
+    private final Keys keys;
     private final RepairReads repairs;
     private final DiskWatch space;
 
@@ -92,39 +92,45 @@ public final class LogAgent implements Stage {
     private long retryAtNanos = NEVER;
 
     /**
-     * Makes the stage for a journal, which it closes at its own end.
+     * What connects the stage to the Raft core.
      *
-     * @param commitIndex the core's, see above
-     * @param persisted takes the sequence number up to which all writes are durable
-     * @param completions takes what was done for the core; must not block
-     * @param peers what is remembered of peers, and read for them
-     * @param space sees whether the disk is full
+     * @param persisted receives the sequence number up to which all writes are durable
+     * @param completions receives the results of {@code diskTasks}, and must not block
      */
-    public LogAgent(
-            Journal journal,
-            Clock clock,
+    public record Core(
             Inbox<Persist> persists,
             Inbox<Output.DiskTask> diskTasks,
             LongSupplier commitIndex,
             LongConsumer persisted,
-            Consumer<Input> completions,
-            SnapshotSeams snapshots,
-            PeerSeams peers,
-            KeySeams keys,
+            Consumer<Input> completions) {}
+
+    /** Creates the stage for a journal, and closes that journal when it is closed itself. */
+    public LogAgent(
+            Journal journal,
+            Clock clock,
+            Core core,
+            SnapshotQueues snapshots,
+            Peers peers,
+            Keys keys,
             DiskWatch space) {
         this.keys = keys;
         this.peers = peers;
         this.repairs = new RepairReads(journal);
         this.journal = journal;
         this.clock = clock;
-        this.persists = persists;
-        this.diskTasks = diskTasks;
-        this.commitIndex = commitIndex;
-        this.persisted = persisted;
-        this.completions = completions;
+        this.persists = core.persists();
+        this.diskTasks = core.diskTasks();
+        this.commitIndex = core.commitIndex();
+        this.persisted = core.persisted();
+        this.completions = core.completions();
         this.space = space;
         this.snapshots = new SnapshotWork(
-                journal, clock, snapshots.keepLogBytes(), snapshots.written(), snapshots.received(), completions);
+                journal,
+                clock,
+                snapshots.keepLogBytes(),
+                snapshots.written(),
+                snapshots.received(),
+                core.completions());
     }
 
     /**
@@ -135,7 +141,7 @@ public final class LogAgent implements Stage {
      * @param repairs what they want to repair their files with
      * @param answered takes what was read for that
      */
-    public record PeerSeams(
+    public record Peers(
             Supplier<List<KnownPeer>> known,
             Consumer<List<KnownPeer>> noted,
             PeerRepairs repairs,
@@ -148,7 +154,7 @@ public final class LogAgent implements Stage {
      *
      * @param read takes what was read for {@code history}
      */
-    public record KeySeams(
+    public record Keys(
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
     /** Has the metadata written anew in the next turn. Any thread. */

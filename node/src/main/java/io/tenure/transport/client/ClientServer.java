@@ -6,11 +6,10 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.SocketChannel;
 import io.tenure.cluster.NodeIdentity;
+import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.model.Response;
@@ -54,7 +53,7 @@ public final class ClientServer {
     private static final int REQUESTS_BETWEEN_CHECKS = 16;
 
     private final Network network;
-    private final HandshakeValidator doorkeeper;
+    private final HandshakeValidator validator;
     private final ClientGateway gateway;
     private final ClientServerLimits limits;
     private final RateLimitedLog sparseLog;
@@ -65,7 +64,7 @@ public final class ClientServer {
     /** Makes a server that does not listen yet. */
     public ClientServer(Network network, NodeIdentity self, ClientGateway gateway, ClientServerLimits limits) {
         this.network = network;
-        this.doorkeeper = new HandshakeValidator(self);
+        this.validator = new HandshakeValidator(self);
         this.gateway = gateway;
         this.limits = limits;
         this.sparseLog = new RateLimitedLog(LOGGER, network.clock());
@@ -78,12 +77,7 @@ public final class ClientServer {
      */
     public void open(HostPort bind) throws BindException {
         int openMax = limits.connectionsMax() + ClientServerLimits.REFUSALS_MAX;
-        listener = Listener.open(network, bind, "clients", openMax, new ChannelInitializer<SocketChannel>() {
-            @Override
-            protected void initChannel(SocketChannel channel) {
-                accept(channel);
-            }
-        });
+        listener = Listener.open(network, bind, "clients", openMax, this::accept);
     }
 
     /** Puts in place what handles a new connection. */
@@ -93,7 +87,7 @@ public final class ClientServer {
         channel.config().setRecvByteBufAllocator(readSizes());
         channel.pipeline()
                 .addLast(
-                        gateway.meter().traffic(),
+                        network.traffic(),
                         inbound.reads,
                         decoder,
                         encoder,
@@ -129,7 +123,7 @@ public final class ClientServer {
                 ? null
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
-        return doorkeeper.judgeClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
+        return validator.judgeClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
     }
 
     /** One connection of a client. */
@@ -175,7 +169,7 @@ public final class ClientServer {
             if (event instanceof HandshakeEvent.Accepted) {
                 decoder.readWrites();
                 decoder.announceGets(gateway.readPrefetch());
-                client = gateway.connect(this);
+                client = gateway.connect(new Caller(Caller.Port.CLIENT, String.valueOf(remoteAddress())), this);
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 sparseLog.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
             }

@@ -1,14 +1,10 @@
 package io.tenure.transport.peer;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
@@ -51,7 +47,7 @@ final class PeerLink {
     private final HostPort address;
     private final Network network;
     private final Membership membership;
-    private final HandshakeValidator doorkeeper;
+    private final HandshakeValidator validator;
     private final PeerLinkLimits limits;
     private final RandomGenerator jitter;
     private final FrameEncoder encoder;
@@ -77,6 +73,9 @@ final class PeerLink {
 
     /** What the program at the other end of {@link #established} reads; it may have been rolled back since the connection before. */
     private int formatRead;
+
+    /** Likewise. */
+    private Capabilities capabilities = Capabilities.BASELINE;
 
     private Channel connecting;
     private Future<?> retry;
@@ -106,7 +105,7 @@ final class PeerLink {
         this.address = address;
         this.network = network;
         this.membership = membership;
-        this.doorkeeper = new HandshakeValidator(membership.self());
+        this.validator = new HandshakeValidator(membership.self());
         this.limits = limits;
         this.jitter = jitter;
         this.encoder = encoder;
@@ -178,6 +177,9 @@ final class PeerLink {
     @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel, and with it the last promise.
     void write(List<PeerFrame> frames, int bytes) {
         Channel channel = established;
+        if (!capabilities.equals(Capabilities.OWN)) {
+            frames.removeIf(frame -> !capabilities.canDecode(frame));
+        }
         if (channel != null
                 && formatRead < Format.LATEST
                 && frames.removeIf(frame -> FrameFormat.of(frame) > formatRead)) {
@@ -262,37 +264,7 @@ final class PeerLink {
             failed("unknown host " + address.host());
             return;
         }
-        Bootstrap bootstrap = new Bootstrap()
-                .group(network.loop())
-                .channel(network.transport().channel())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectMillisMax())
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        FrameDecoder decoder = ConnectHandshake.newDecoder();
-                        int revisionBefore = membership.known().revision();
-                        // After the handshake a peer says nothing on this connection.
-                        channel.pipeline()
-                                .addLast(
-                                        decoder,
-                                        encoder,
-                                        new ConnectHandshake(
-                                                decoder,
-                                                hello(),
-                                                PeerFrame.parser(),
-                                                0,
-                                                reply -> doorkeeper.wrongWithReply(
-                                                        reply, peer, membership, revisionBefore)),
-                                        new Outbound());
-                    }
-                });
-        if (EpollSocketChannel.class.isAssignableFrom(network.transport().channel())) {
-            // Else a link cut for a while would wait for TCP's own retries, minutes apart, after it has healed.
-            bootstrap.option(EpollChannelOption.TCP_USER_TIMEOUT, limits.connectMillisMax());
-        }
-        ChannelFuture future = bootstrap.connect(resolved);
+        ChannelFuture future = network.channels().connect(resolved, limits.connectMillisMax(), this::setUp);
         connecting = future.channel();
         future.addListener((ChannelFutureListener) attempted -> {
             if (!attempted.isSuccess()) {
@@ -300,6 +272,23 @@ final class PeerLink {
                 failed(SocketErrors.inWords(attempted.cause()));
             }
         });
+    }
+
+    private void setUp(Channel channel) {
+        if (channel instanceof EpollSocketChannel epoll) {
+            // Otherwise a link that was cut for a while would wait for TCP's own retries, which are minutes apart.
+            epoll.config().setTcpUserTimeout(limits.connectMillisMax());
+        }
+        FrameDecoder decoder = ConnectHandshake.newDecoder();
+        int revisionBefore = membership.known().revision();
+        // After the handshake, the peer sends nothing on this connection.
+        ConnectHandshake handshake = new ConnectHandshake(
+                decoder,
+                hello(),
+                PeerFrame.parser(),
+                0,
+                reply -> validator.wrongWithReply(reply, peer, membership, revisionBefore));
+        channel.pipeline().addLast(decoder, encoder, handshake, new Outbound());
     }
 
     private void tellIfGone(Throwable cause) {
@@ -414,6 +403,7 @@ final class PeerLink {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Welcomed welcome) {
                 redis = RedisAddresses.of(welcome.reply());
+                capabilities = Capabilities.of(welcome.reply());
                 formatRead = Math.max(Format.FIRST, welcome.reply().getFormatRead());
                 membership.known().formats().onHandshake(peer, welcome.reply().getFormatAllowed());
                 up = true;

@@ -4,9 +4,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.SocketChannel;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.RedisAddresses;
@@ -48,7 +46,7 @@ public final class PeerServer {
 
     private final Network network;
     private final Membership membership;
-    private final HandshakeValidator doorkeeper;
+    private final HandshakeValidator validator;
     private final PeerCodec codec;
     private final PeerInbox inbox;
     private final IntConsumer connected;
@@ -67,7 +65,7 @@ public final class PeerServer {
     public PeerServer(Network network, Membership membership, PeerInbox inbox, IntConsumer connected) {
         this.network = network;
         this.membership = membership;
-        this.doorkeeper = new HandshakeValidator(membership.self());
+        this.validator = new HandshakeValidator(membership.self());
         this.codec = new PeerCodec(membership.self().nodeId());
         this.inbox = inbox;
         this.connected = connected;
@@ -98,12 +96,7 @@ public final class PeerServer {
      */
     public void open(HostPort bind) throws BindException {
         int openMax = openMax(membership.peerAddresses().size());
-        listener = Listener.open(network, bind, "peers", openMax, new ChannelInitializer<SocketChannel>() {
-            @Override
-            protected void initChannel(SocketChannel channel) {
-                accept(channel);
-            }
-        });
+        listener = Listener.open(network, bind, "peers", openMax, this::accept);
     }
 
     /** Puts in place what handles a new connection. */
@@ -120,7 +113,8 @@ public final class PeerServer {
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                hello -> redis.addTo(doorkeeper.judgePeer(hello, membership, revisionBefore)),
+                                hello -> Capabilities.OWN.addTo(
+                                        redis.addTo(validator.judgePeer(hello, membership, revisionBefore))),
                                 PeerFrame.parser(),
                                 Limits.PEER_FRAME_BYTES_MAX,
                                 Limits.HANDSHAKE_MILLIS_MAX),

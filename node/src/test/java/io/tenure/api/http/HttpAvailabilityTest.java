@@ -3,6 +3,7 @@ package io.tenure.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Transport;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.FreePorts;
@@ -20,7 +21,13 @@ import org.junit.jupiter.api.Test;
 /** A port for two connections, at a node that never finishes starting. */
 final class HttpAvailabilityTest {
     private final Network network = HttpPort.openNetwork(
-            Thread::new, System::nanoTime, Runnable::run, new ClientMemory(32 << 20, System::nanoTime));
+            Thread::new,
+            new Network(
+                    null,
+                    Transport.NIO,
+                    System::nanoTime,
+                    Runnable::run,
+                    new ClientMemory(32 << 20, System::nanoTime)));
     private final List<RawHttp> connections = new ArrayList<>();
     private HttpPort http;
     private int port;

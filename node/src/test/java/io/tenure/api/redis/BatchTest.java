@@ -2,10 +2,10 @@ package io.tenure.api.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
-import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.InlineWords;
 import io.tenure.api.redis.resp.ProtocolException;
 import io.tenure.api.redis.resp.Reply;
@@ -113,8 +113,8 @@ final class BatchTest {
     @Test
     void aTimeoutBlamesAMissingLeaderOnlyIfTheNodeKnowsNone() {
         Result.Failed timeout = new Result.Failed(Result.Failure.NOT_DONE, -1, -1, "why", null);
-        assertThat(CommandException.of(Planning.session(false, 1), timeout))
+        assertThat(Failures.of(Planning.session(false, 1), timeout))
                 .hasMessage("TRYAGAIN a node is slow or unreachable; why");
-        assertThat(CommandException.of(Planning.session(false, -1), timeout)).hasMessage("CLUSTERDOWN no leader; why");
+        assertThat(Failures.of(Planning.session(false, -1), timeout)).hasMessage("CLUSTERDOWN no leader; why");
     }
 }

@@ -2,6 +2,7 @@ package io.tenure.api.redis;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.command.Session;
@@ -34,13 +35,13 @@ final class Planning {
 
     /** Of a node that knows this leader, or none if it is -1. */
     static Session session(boolean isCluster, int leader) {
-        RedisPort port = port(new Network(null, Transport.NIO, () -> 1, Runnable::run), isCluster, leader);
+        PortState port = port(new Network(null, Transport.NIO, () -> 1, Runnable::run), isCluster, leader);
         Session session = new Session(port, 1, "127.0.0.1:2");
         session.countMemoryIn(new NoBuffers());
         return session;
     }
 
-    static RedisPort port(Network network, boolean isCluster, int leader) {
+    static PortState port(Network network, boolean isCluster, int leader) {
         HostPort address = new HostPort("127.0.0.1", 1);
         NodeStatus status =
                 new NodeStatus(Role.LEADER, 1, leader, true, 0, 0, 0, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null);
@@ -54,7 +55,7 @@ final class Planning {
                 () -> 1,
                 () -> 0);
         RedisLimits limits = new RedisLimits(ClientServerLimits.defaults(VALUE_BYTES_MAX), 1000, 0);
-        return new RedisPort(node, limits, isCluster, address);
+        return new PortState(node, limits, isCluster, address);
     }
 
     /** Plans a command to the end. */

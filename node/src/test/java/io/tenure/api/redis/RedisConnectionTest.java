@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.protocol.Transport;
 import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Network;
+import io.tenure.transport.RateLimitedLog;
+import io.tenure.transport.Traffic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 
 /** How connections share the time slice and the memory budget. The clock advances whenever it is read, so a slice is 100 steps. */
 final class RedisConnectionTest {
@@ -30,14 +34,15 @@ final class RedisConnectionTest {
     private long nowNanos;
     private final Clock clock = () -> nowNanos += STEP_NANOS;
     private final EmbeddedChannel loop = new EmbeddedChannel();
-    private final RedisPort port = Planning.port(
+    private final PortState port = Planning.port(
             new Network(
                     null,
                     Transport.NIO,
                     clock,
                     Runnable::run,
                     new ClientTurns(loop.eventLoop(), clock),
-                    new ClientMemory(BUDGET_BYTES, clock)),
+                    new ClientMemory(BUDGET_BYTES, clock),
+                    new Traffic()),
             false,
             0);
     private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -48,8 +53,9 @@ final class RedisConnectionTest {
     }
 
     private EmbeddedChannel connect() {
-        EmbeddedChannel channel =
-                new EmbeddedChannel(new RedisConnection(new Session(port, channels.size() + 1, "a:1")));
+        Session session = new Session(port, channels.size() + 1, "a:1");
+        RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(RedisPort.class), clock);
+        EmbeddedChannel channel = new EmbeddedChannel(new RedisConnection(session, log));
         channels.add(channel);
         runSlices();
         return channel;

@@ -64,20 +64,16 @@ final class DiskFullTest {
         return new LogAgent(
                 journal,
                 () -> nowNanos,
-                persists,
-                tasks,
-                () -> commit,
-                persisted::add,
-                done::add,
-                new LogAgent.SnapshotSeams(0, written, received -> {}),
-                new LogAgent.PeerSeams(
+                new LogAgent.Core(persists, tasks, () -> commit, persisted::add, done::add),
+                new LogAgent.SnapshotQueues(0, written, received -> {}),
+                new LogAgent.Peers(
                         List::of,
                         noted -> {},
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, FOLDER)),
-                new LogAgent.KeySeams(
+                new LogAgent.Keys(
                         new PendingClusterTime(TimeReading.ZERO, () -> {}),
                         new TimeFile(disk, FOLDER),
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),

@@ -56,23 +56,24 @@ final class LogAgentTest {
         return new LogAgent(
                 journal,
                 () -> nowNanos,
-                persists,
-                fetches,
-                commitIndex,
-                seq -> {
-                    persisted.add(seq);
-                    notedWhenPersisted.add(timeFile.noted().millis());
-                },
-                each -> fetched.add((Input.Fetched) each),
-                new LogAgent.SnapshotSeams(0, new Inbox<>(4, () -> {}), received -> {}),
-                new LogAgent.PeerSeams(
+                new LogAgent.Core(
+                        persists,
+                        fetches,
+                        commitIndex,
+                        seq -> {
+                            persisted.add(seq);
+                            notedWhenPersisted.add(timeFile.noted().millis());
+                        },
+                        each -> fetched.add((Input.Fetched) each)),
+                new LogAgent.SnapshotQueues(0, new Inbox<>(4, () -> {}), received -> {}),
+                new LogAgent.Peers(
                         List::of,
                         noted -> {},
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
                         new FormatsFile(disk, FOLDER)),
-                new LogAgent.KeySeams(time, timeFile, history, history::answer),
+                new LogAgent.Keys(time, timeFile, history, history::answer),
                 new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }
 

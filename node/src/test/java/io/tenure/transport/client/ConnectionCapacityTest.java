@@ -2,10 +2,8 @@ package io.tenure.transport.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.gateway.ClientGatewayTest;
@@ -16,7 +14,6 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.transport.Await;
 import io.tenure.transport.ClientMemory;
-import io.tenure.transport.ClientTurns;
 import io.tenure.transport.Listener;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
@@ -42,7 +39,6 @@ final class ConnectionCapacityTest {
             Transport.best(),
             System::nanoTime,
             Runnable::run,
-            new ClientTurns(loop, System::nanoTime),
             new ClientMemory(4L * HALF_BYTES, System::nanoTime));
 
     @AfterEach
@@ -56,13 +52,10 @@ final class ConnectionCapacityTest {
         AtomicInteger open = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         AtomicInteger accepted = new AtomicInteger();
-        Listener listener = Listener.open(network, PeerNode.ANY_PORT, "a test", openMax, new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(SocketChannel channel) {
-                accepted.incrementAndGet();
-                most.accumulateAndGet(open.incrementAndGet(), Math::max);
-                channel.closeFuture().addListener(closed -> open.decrementAndGet());
-            }
+        Listener listener = Listener.open(network, PeerNode.ANY_PORT, "a test", openMax, channel -> {
+            accepted.incrementAndGet();
+            most.accumulateAndGet(open.incrementAndGet(), Math::max);
+            channel.closeFuture().addListener(closed -> open.decrementAndGet());
         });
         List<RawConnection> all = new ArrayList<>();
         for (int i = 0; i < 10; i++) {

@@ -3,6 +3,7 @@ package io.tenure.bench.measure.geo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tenure.bench.load.EtcdTarget;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeProcess;

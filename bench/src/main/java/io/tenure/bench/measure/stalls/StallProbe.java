@@ -1,12 +1,11 @@
 package io.tenure.bench.measure.stalls;
 
 import io.tenure.config.Settings;
+import io.tenure.server.ProcessResources;
 import io.tenure.server.TenureNode;
-import io.tenure.transport.Network;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.lang.reflect.Field;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,13 +40,11 @@ public final class StallProbe implements Runnable {
      */
     public static void main(String[] args) throws Throwable {
         System.setProperty("io.netty.leakDetection.level", "disabled"); // As in node.jar.
-        try (TenureNode node = TenureNode.start(Settings.load(args[1]))) {
-            // By reflection, so that earlier builds can be measured too.
-            Field field = TenureNode.class.getDeclaredField("network");
-            field.setAccessible(true);
-            var unused = ((Network) field.get(node))
-                    .loop()
-                    .scheduleWithFixedDelay(new StallProbe(), 1, 1, TimeUnit.MILLISECONDS);
+        Settings settings = Settings.load(args[1]);
+        try (ProcessResources process =
+                        new ProcessResources(1, settings.peerIds().size());
+                TenureNode node = TenureNode.start(settings, process)) {
+            var unused = process.network().loop().scheduleWithFixedDelay(new StallProbe(), 1, 1, TimeUnit.MILLISECONDS);
             throw node.awaitStop();
         }
     }

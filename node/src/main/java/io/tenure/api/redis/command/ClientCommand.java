@@ -120,7 +120,7 @@ final class ClientCommand {
     }
 
     private static CompletableFuture<Reply> list(Session session, Predicate<Session> filter) {
-        List<Session> all = session.port().sessions().toList();
+        List<Session> all = List.copyOf(session.port().sessions);
         session.holdForJob((long) Long.BYTES * all.size());
         Iterator<Session> left = all.iterator();
         List<Reply.Raw> lines = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.tenure.api.redis.command;
 
-import io.tenure.api.redis.RedisPort;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -66,7 +65,7 @@ final class ClusterCommands {
         return Reply.array(new Reply.Array(range));
     }
 
-    private static Reply shards(RedisPort port) {
+    private static Reply shards(PortState port) {
         Reply offset = Reply.of(port.node().status().get().commitIndex());
         List<Reply> nodes = port.topology().members().stream()
                 .map(member -> Reply.map(
@@ -102,7 +101,7 @@ final class ClusterCommands {
         return Reply.text(lines.toString());
     }
 
-    private static Reply info(RedisPort port) {
+    private static Reply info(PortState port) {
         boolean isLed = port.knowsLeader();
         int slots = Slots.LAST + 1;
         return Reply.text(String.join(

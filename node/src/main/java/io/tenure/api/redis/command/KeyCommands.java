@@ -72,11 +72,7 @@ final class KeyCommands {
     }
 
     private static Task.Job deleteInParts(Session session, List<ByteString> keys) {
-        return () -> {
-            Deletion deletion =
-                    new Deletion(session, key -> Steps.of(StepKind.DELETE, key).build());
-            return deletion.delete(keys).thenApply(done -> deletion.count());
-        };
+        return () -> new Deletion(session).delete(keys);
     }
 
     private static Task deleteIf(Session session, Request request) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.client.logic.RangeDeletion;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Spans;
@@ -13,8 +14,6 @@ import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.ScanRequest;
-import io.tenure.protocol.proto.StepKind;
-import io.tenure.protocol.proto.TransactionRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -60,22 +59,14 @@ final class Keyspace {
         }
     }
 
-    private static CompletableFuture<Result> ask(Session session, KeySpan span, int limit) {
+    private static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
         ScanRequest.Builder scan = ScanRequest.newBuilder()
                 .setSpan(span)
                 .setLimit(limit)
                 .setKeysOnly(true)
                 .setMode(ReadMode.FOLLOWER);
-        return session.continueInTurn(session.port()
-                .forwarder()
-                .readSpan(
-                        ClientRequest.newBuilder().setScan(scan).build(),
-                        session.port().timeoutMillis()));
-    }
-
-    private static CompletableFuture<Page> page(Session session, KeySpan span, int limit) {
-        return ask(session, span, limit)
-                .thenApply(result -> Page.of(span, CommandException.expect(session, Result.Spanned.class, result)));
+        return session.scan(ClientRequest.newBuilder().setScan(scan).build())
+                .thenApply(result -> Page.of(span, Failures.expect(session, Result.Spanned.class, result)));
     }
 
     /** Returns copies of the keys that match, and counts them as memory of the job. */
@@ -181,33 +172,33 @@ final class Keyspace {
         });
     }
 
-    /** What is written meanwhile stays. The first transaction tells where "meanwhile" begins, and sees to it that keys have revisions. */
     private static Task.Job flush(Session session, Request request) {
         if (!request.endsWithFlushMode(1)) {
             throw CommandException.syntax();
         }
-        return () -> session.transact(TransactionRequest.getDefaultInstance()).thenCompose(start -> {
-            long startIndex =
-                    CommandException.expect(session, Result.Judged.class, start).index();
-            Deletion deletion = new Deletion(
-                    session,
-                    key -> Steps.of(StepKind.DELETE, key)
-                            .addConditions(Steps.when(key).setRevisionAtMost(startIndex))
-                            .build());
-            return flush(session, deletion, KeySpan.getDefaultInstance());
-        });
+        // A transaction names each key twice, and must fit the size of a value.
+        int batchBytes = Math.max(Limits.KEY_BYTES_MAX, session.port().valueBytesMax() / 4);
+        return () -> flush(session, new RangeDeletion(KeySpan.getDefaultInstance(), ReadMode.FOLLOWER, batchBytes));
     }
 
-    private static CompletableFuture<Reply> flush(Session session, Deletion deletion, KeySpan span) {
-        return ask(session, span, Limits.KEYS_A_REQUEST_MAX).thenCompose(result -> {
-            Page page = Page.of(span, deletion.expect(Result.Spanned.class, result));
-            long pageBytes = page.heldBytes();
-            KeySpan rest = page.rest();
-            session.holdForJob(pageBytes);
-            return deletion.delete(page.keys()).thenCompose(done -> {
-                session.holdForJob(-pageBytes);
-                return rest == null ? CompletableFuture.completedFuture(Reply.OK) : flush(session, deletion, rest);
-            });
+    private static CompletableFuture<Reply> flush(Session session, RangeDeletion deletion) {
+        ClientRequest next = deletion.next();
+        if (next == null) {
+            return CompletableFuture.completedFuture(Reply.OK);
+        }
+        return (next.hasScan() ? session.scan(next) : session.transact(next.getTransaction())).thenCompose(result -> {
+            if (next.hasTransaction()) {
+                session.onWrite(result);
+            }
+            Deletion.throwIfFailed(session, result, deletion.deleted() > 0);
+            if (result instanceof Result.Judged done) {
+                deletion.onTransaction(done.index(), done.reply().getHeld());
+            } else {
+                deletion.onPage(((Result.Spanned) result).reply().getScan());
+                session.endJob(); // This page replaces the previous one.
+                session.holdForJob(Results.heldBytes(result));
+            }
+            return flush(session, deletion);
         });
     }
 }

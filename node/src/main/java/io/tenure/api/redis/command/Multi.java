@@ -191,7 +191,7 @@ public final class Multi {
         return () -> session.transact(look.build()).thenApply(result -> {
             if (result instanceof Result.Failed failed) {
                 isUnguarded = true;
-                throw CommandException.ofRead(session, failed);
+                throw Failures.ofRead(session, failed);
             }
             Iterator<StepReply> seen =
                     ((Result.Judged) result).reply().getStepsList().iterator();

@@ -62,8 +62,7 @@ final class ReplicaWait {
     private void ask() {
         long leftMillis =
                 TimeUnit.NANOSECONDS.toMillis(endNanos - node.network().clock().nanoTime());
-        boolean isLeft =
-                session.isClosed() || session.hasInputEnded || session.port().isDraining();
+        boolean isLeft = session.isClosed() || session.hasInputEnded || session.port().isDraining;
         if (holders.size() > wanted || leftMillis <= 0 || (isLeft && pauseMillis > 0)) {
             reply.complete(Reply.of(Math.max(ofMajority(session), holders.size() - 1)));
             return;

@@ -1,7 +1,6 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.redis.RedisPort;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.HostPort;
@@ -47,7 +46,7 @@ final class ServerCommands {
         return Reply.array(Reply.of(Long.toString(micros / second)), Reply.of(Long.toString(micros % second)));
     }
 
-    private static Reply role(RedisPort port) {
+    private static Reply role(PortState port) {
         Reply offset = Reply.of(port.node().status().get().commitIndex());
         if (port.isMaster()) {
             return Reply.array(Reply.of("master"), offset, Reply.array());
@@ -93,7 +92,7 @@ final class ServerCommands {
                 .collect(Collectors.joining("\r\n")));
     }
 
-    private static Map<String, List<String>> sections(RedisPort port) {
+    private static Map<String, List<String>> sections(PortState port) {
         RedisNode node = port.node();
         MemoryUse memory = node.status().get().memory();
         long keys = node.keys().getAsLong();
@@ -109,7 +108,7 @@ final class ServerCommands {
                         "run_id:" + port.topology().ownName(),
                         "tcp_port:" + port.topology().ownAddress().port(),
                         "uptime_in_seconds:" + port.uptimeSeconds()));
-        sections.put("Clients", List.of("connected_clients:" + port.sessions().count(), "blocked_clients:0"));
+        sections.put("Clients", List.of("connected_clients:" + port.sessions.size(), "blocked_clients:0"));
         sections.put(
                 "Memory",
                 List.of(
@@ -120,8 +119,8 @@ final class ServerCommands {
         sections.put(
                 "Stats",
                 List.of(
-                        "total_connections_received:" + port.connectionsTaken(),
-                        "total_commands_processed:" + port.commandsRead()));
+                        "total_connections_received:" + port.connectionsTaken,
+                        "total_commands_processed:" + port.commandsRead));
         sections.put("Replication", replication(port));
         sections.put("Cluster", List.of("cluster_enabled:" + (port.isCluster() ? 1 : 0)));
         sections.put(
@@ -133,7 +132,7 @@ final class ServerCommands {
         return sections;
     }
 
-    private static List<String> replication(RedisPort port) {
+    private static List<String> replication(PortState port) {
         String offset = "master_repl_offset:" + port.node().status().get().commitIndex();
         if (port.isMaster()) {
             return List.of("role:master", "connected_slaves:0", offset);

@@ -1,8 +1,9 @@
 package io.tenure.api.redis.command;
 
-import io.tenure.api.redis.RedisPort;
 import io.tenure.client.logic.Result;
+import io.tenure.gateway.Caller;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.transport.ClientTurns;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +27,9 @@ public final class Session {
     /** A job reports its memory to the budget after it has grown by this much. */
     private static final int RECOUNT_BYTES = 16 << 10;
 
-    private final RedisPort port;
+    private final PortState port;
     private final long id;
-    private final String remoteAddress;
+    private final Caller caller;
     private final long sinceMillis = System.currentTimeMillis();
     private final Multi multi = new Multi(this);
 
@@ -50,15 +51,19 @@ public final class Session {
     private boolean isLastWriteUnknown;
     private boolean isClosed;
 
-    public Session(RedisPort port, long id, String remoteAddress) {
+    public Session(PortState port, long id, String remoteAddress) {
         this.port = port;
         this.id = id;
-        this.remoteAddress = remoteAddress;
+        caller = new Caller(Caller.Port.REDIS, remoteAddress);
         state = new ClientState(port.scripts());
     }
 
-    public RedisPort port() {
+    public PortState port() {
         return port;
+    }
+
+    public Caller caller() {
+        return caller;
     }
 
     long id() {
@@ -94,6 +99,11 @@ public final class Session {
     /** Sends a transaction for a job, which continues as after {@link #continueInTurn}. */
     CompletableFuture<Result> transact(TransactionRequest transaction) {
         return continueInTurn(port.forwarder().transact(transaction, port.timeoutMillis()));
+    }
+
+    /** Like {@link #transact}, for a scan. */
+    CompletableFuture<Result> scan(ClientRequest request) {
+        return continueInTurn(port.forwarder().readSpan(request, port.timeoutMillis()));
     }
 
     /**
@@ -206,6 +216,7 @@ public final class Session {
 
     public void onClosed() {
         isClosed = true;
+        port.sessions.remove(this);
     }
 
     public boolean isClosed() {
@@ -228,7 +239,7 @@ public final class Session {
     String describe() {
         HostPort own = port.topology().ownAddress();
         String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");
-        return "id=" + id + " addr=" + remoteAddress + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
+        return "id=" + id + " addr=" + caller.address() + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
                 + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 sub=" + channels.size() + " psub="
                 + patterns.size()

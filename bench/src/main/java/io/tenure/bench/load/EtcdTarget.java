@@ -1,9 +1,9 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tenure.bench.load.Target;
+import io.tenure.client.logic.Result.Failure;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ import org.apache.hc.core5.util.Timeout;
  * A client of etcd by its JSON gateway. It asks the first endpoint, and goes on to the next one when that fails; an operation
  * that was certainly not sent is sent there, as well.
  */
-final class EtcdTarget implements Target {
+public final class EtcdTarget implements Target {
     /** As etcdctl has them: without them requests to a host that is silent pile up. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(2);
 
@@ -61,7 +61,7 @@ final class EtcdTarget implements Target {
      *
      * @param endpoints host:port, the nearest one first
      */
-    EtcdTarget(List<String> endpoints) {
+    public EtcdTarget(List<String> endpoints) {
         this.endpoints = List.copyOf(endpoints);
         http.start();
     }
@@ -88,7 +88,7 @@ final class EtcdTarget implements Target {
     }
 
     /** Asks whichever endpoint is the current one. */
-    CompletableFuture<JsonNode> call(String path, ObjectNode question, int attempt) {
+    public CompletableFuture<JsonNode> call(String path, ObjectNode question, int attempt) {
         int asked = current.get();
         return post(endpoints.get(asked % endpoints.size()), path, question).exceptionallyCompose(error -> {
             Throwable cause = error instanceof CompletionException ? error.getCause() : error;

@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jline.utils.Signals;
 
 /** While it is open, SIGHUP, SIGINT and SIGTERM are recorded instead of ending this process. */
-final class StopSignals implements AutoCloseable {
+public final class StopSignals implements AutoCloseable {
     /** Shells report a process that a signal ended with this number plus the signal's. */
-    static final int EXIT_CODE_BASE = 128;
+    public static final int EXIT_CODE_BASE = 128;
 
     private static final int SIGINT = 2;
     private static final Map<String, Integer> NUMBERS = Map.of("HUP", 1, "INT", SIGINT, "TERM", 15);
@@ -19,7 +19,7 @@ final class StopSignals implements AutoCloseable {
 
     private Thread waiter;
 
-    StopSignals() {
+    public StopSignals() {
         NUMBERS.forEach((name, number) -> previousHandlers.put(name, Signals.register(name, () -> record(number))));
     }
 
@@ -33,7 +33,7 @@ final class StopSignals implements AutoCloseable {
     }
 
     /** Runs {@code wait}, and interrupts it if a signal arrives. The interrupt does not outlast this method. */
-    <T> T interrupting(Supplier<T> wait) {
+    public <T> T interrupting(Supplier<T> wait) {
         setWaiter(Thread.currentThread());
         try {
             return wait.get();
@@ -50,15 +50,15 @@ final class StopSignals implements AutoCloseable {
         }
     }
 
-    boolean hasArrived() {
+    public boolean hasArrived() {
         return first != 0;
     }
 
-    boolean isCtrlC() {
+    public boolean isCtrlC() {
         return first == SIGINT;
     }
 
-    int exitCode() {
+    public int exitCode() {
         return EXIT_CODE_BASE + first;
     }
 

@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import io.tenure.command.FileNames;
 import java.io.IOException;
@@ -9,16 +9,16 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** The file that keeps what was typed into a shell, values too: nobody but its owner may read it. */
-final class History {
+public final class History {
     private static final String NAME = ".kv_history";
 
     /** The line editor reads the whole file at the start. */
-    static final int BYTES_MAX = 16 << 20;
+    public static final int BYTES_MAX = 16 << 20;
 
     private History() {}
 
     /** The file in this folder, which is made if need be; null if there is no such folder. */
-    static Path in(String folder) throws IOException {
+    public static Path in(String folder) throws IOException {
         Path file = FileNames.path(folder + "/" + NAME);
         if (!Files.isDirectory(FileNames.path(folder))) {
             return null; // A user without a home, as in many containers.

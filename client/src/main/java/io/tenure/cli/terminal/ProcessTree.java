@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,16 +13,16 @@ import java.util.Set;
  * A process and its descendants. A process whose parent exits is no longer listed as a descendant, so the tree remembers each one that a
  * scan has found. A handle includes the start time of its process, so a reused process ID is never signalled.
  */
-final class ProcessTree {
+public final class ProcessTree {
     /** Parents come before their children, so that a shell is signalled before it can start its next command. */
     private final Set<ProcessHandle> members = new LinkedHashSet<>();
 
-    ProcessTree(ProcessHandle root) {
+    public ProcessTree(ProcessHandle root) {
         members.add(root);
     }
 
     /** Adds new descendants, and forgets the processes that have ended. */
-    void scan() {
+    public void scan() {
         members.removeIf(member -> !isRunning(member));
         Set<ProcessHandle> found = new HashSet<>();
         for (ProcessHandle member : List.copyOf(members)) {
@@ -35,22 +35,22 @@ final class ProcessTree {
     }
 
     /** Sends SIGTERM to all. */
-    void terminate() {
+    public void terminate() {
         scan();
         members.forEach(ProcessHandle::destroy);
     }
 
     /** Sends SIGKILL to all. */
-    void kill() {
+    public void kill() {
         scan();
         members.forEach(ProcessHandle::destroyForcibly);
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return members.stream().anyMatch(ProcessTree::isRunning);
     }
 
-    List<Long> runningIds() {
+    public List<Long> runningIds() {
         return members.stream()
                 .filter(ProcessTree::isRunning)
                 .map(ProcessHandle::pid)
@@ -58,7 +58,7 @@ final class ProcessTree {
     }
 
     /** The JDK reports a zombie as alive, and in a container without an init process an orphaned zombie stays forever. */
-    static boolean isRunning(ProcessHandle process) {
+    public static boolean isRunning(ProcessHandle process) {
         try {
             String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
             return !stat.startsWith(") Z", stat.lastIndexOf(')')) && process.isAlive();

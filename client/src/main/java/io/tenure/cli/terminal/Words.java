@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +7,7 @@ import java.util.List;
  * Splits a line of the shell. A word that begins with a quote, and a backslash outside of quotes, mean what they do in a Unix
  * shell. Quotes further inside a word hold it together and stay, so {@code {"a":"b c"}} is the word that was typed.
  */
-final class Words {
+public final class Words {
     private static final char NONE = 0;
 
     private final String line;
@@ -24,7 +24,7 @@ final class Words {
      *
      * @throws IllegalArgumentException if it ends too early; the message says what is missing
      */
-    static List<String> of(String line) {
+    public static List<String> of(String line) {
         Words words = new Words(line);
         while (words.skipBlanks()) {
             words.read();

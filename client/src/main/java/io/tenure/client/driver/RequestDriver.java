@@ -1,0 +1,163 @@
+package io.tenure.client.driver;
+
+import io.netty.util.NetUtil;
+import io.tenure.client.logic.Action;
+import io.tenure.client.logic.RequestLogic;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Channels;
+import io.tenure.protocol.ClientLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Link;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HelloReply;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Carries out the actions of a {@link RequestLogic} on real connections, and feeds it their events. Confined to the event loop. */
+public final class RequestDriver implements ClientLink.Listener {
+    /** The code that submits requests and decides when the driver runs. */
+    public interface Owner {
+        /** The time for the request logic, in nanoseconds. */
+        long now();
+
+        /** Runs a step now, and handles what it throws. */
+        default void run(Runnable step) {
+            step.run();
+        }
+
+        /** Runs a step in a later task of the event loop. Called on any thread. */
+        void runLater(Runnable step);
+
+        /** The logic may have new actions, so {@link #carryOutActions} must be called soon. */
+        void onInput();
+
+        /** A node has accepted a connection. */
+        default void onConnected(HelloReply hello) {}
+
+        /** An operation has its result. */
+        void onComplete(long operation, Result result);
+
+        /** Returns a link that needs no socket, or null to connect to the address. The link reports to the driver. */
+        default Link connectLocally(int connection, HostPort address) {
+            return null;
+        }
+    }
+
+    private final RequestLogic logic;
+    private final Owner owner;
+    private final Channels channels;
+    private final int connectMillisMax;
+    private final Executor resolver;
+    private final HostNames names = new HostNames();
+    private final Map<Integer, Link> links = new HashMap<>();
+
+    /** {@code resolver} runs name lookups, which block. */
+    public RequestDriver(RequestLogic logic, Owner owner, Channels channels, int connectMillisMax, Executor resolver) {
+        this.logic = logic;
+        this.owner = owner;
+        this.channels = channels;
+        this.connectMillisMax = connectMillisMax;
+        this.resolver = resolver;
+    }
+
+    /** Carries out the actions that the logic has now, and returns whether there were any. Requests leave at {@link #flush}. */
+    public boolean carryOutActions() {
+        List<Action> actions = logic.takeActions();
+        for (int i = 0; i < actions.size(); i++) {
+            carryOut(actions.get(i));
+        }
+        return !actions.isEmpty();
+    }
+
+    /** Sends the buffered requests, and closes each connection on which more than so many bytes remain unsent. */
+    public void flush(long unsentBytesMax) {
+        for (Link link : links.values()) {
+            link.flush();
+            if (link instanceof ClientLink remote && remote.unsentBytes() > unsentBytesMax) {
+                remote.failed("the node is not reading its requests");
+            }
+        }
+    }
+
+    /** Closes all connections without telling the logic. */
+    public void closeAll() {
+        links.values().forEach(Link::close);
+        links.clear();
+    }
+
+    private void carryOut(Action action) {
+        if (action instanceof Action.Send send) {
+            Link link = links.get(send.connection());
+            if (link != null) {
+                link.send(send.request());
+            }
+        } else if (action instanceof Action.Complete complete) {
+            owner.onComplete(complete.operation(), complete.result());
+        } else if (action instanceof Action.Connect connect) {
+            connect(connect.connection(), HostPort.parse(connect.address()));
+        } else if (action instanceof Action.Close close) {
+            Link link = links.remove(close.connection());
+            if (link != null) {
+                link.close();
+            }
+        }
+    }
+
+    private void connect(int connection, HostPort address) {
+        Link local = owner.connectLocally(connection, address);
+        if (local != null) {
+            links.put(connection, local);
+            return;
+        }
+        ClientLink link = new ClientLink(connection, this, channels, connectMillisMax);
+        links.put(connection, link);
+        if (NetUtil.createByteArrayFromIpAddressString(address.host()) != null) {
+            link.open(List.of(address.resolve()));
+            return;
+        }
+        resolver.execute(() -> {
+            try {
+                List<InetSocketAddress> resolved = Stream.of(names.lookUp(address.host()))
+                        .map(each -> new InetSocketAddress(each, address.port()))
+                        .toList();
+                owner.runLater(() -> link.open(resolved));
+            } catch (UnknownHostException e) {
+                owner.runLater(() -> link.failed("unknown host"));
+            }
+        });
+    }
+
+    @Override
+    public void connected(int connection, HelloReply hello) {
+        owner.run(() -> {
+            logic.connected(owner.now(), connection, hello);
+            owner.onConnected(hello);
+            owner.onInput();
+        });
+    }
+
+    @Override
+    public void disconnected(int connection, String reason) {
+        // Not at once, because a write may fail while actions are being carried out.
+        owner.runLater(() -> {
+            links.remove(connection);
+            logic.disconnected(owner.now(), connection, reason);
+            owner.onInput();
+        });
+    }
+
+    @Override
+    public void received(int connection, ClientReply reply) {
+        owner.run(() -> logic.reply(owner.now(), connection, reply));
+    }
+
+    @Override
+    public void readComplete() {
+        owner.run(owner::onInput);
+    }
+}

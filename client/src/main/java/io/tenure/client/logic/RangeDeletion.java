@@ -1,0 +1,108 @@
+package io.tenure.client.logic;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScanReply;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.util.List;
+
+/**
+ * Deletes the keys of a range in batches. Keys that are written meanwhile remain. The caller sends {@link #next} and reports each
+ * response, until there is no next request. Confined to one thread.
+ */
+public final class RangeDeletion {
+    /** With keys of up to {@link Limits#KEY_BYTES_MAX} bytes in total, so many fit the limits of any node. */
+    private static final int KEYS_PER_SMALLEST_BATCH = 250;
+
+    private final ScanRequest.Builder scan;
+    private final int batchKeyBytesMax;
+    private long startIndex = -1;
+    private List<KeyState> pending = List.of();
+    private boolean isScanned;
+    private int batchKeys;
+    private long deleted;
+
+    /**
+     * Prepares a deletion.
+     *
+     * @param mode a linearizable read mode
+     * @param batchKeyBytesMax the total size of the keys of one transaction, at least {@link Limits#KEY_BYTES_MAX}
+     */
+    public RangeDeletion(KeySpan range, ReadMode mode, int batchKeyBytesMax) {
+        this.batchKeyBytesMax = batchKeyBytesMax;
+        int keysMax = batchKeyBytesMax / Limits.KEY_BYTES_MAX * KEYS_PER_SMALLEST_BATCH;
+        scan = ScanRequest.newBuilder()
+                .setSpan(range)
+                .setKeysOnly(true)
+                .setMode(mode)
+                .setLimit(Math.min(keysMax, Limits.KEYS_A_REQUEST_MAX));
+    }
+
+    /** Returns a scan or a transaction, or null when all keys are deleted. */
+    public ClientRequest next() {
+        if (startIndex >= 0 && pending.isEmpty()) {
+            return isScanned ? null : ClientRequest.newBuilder().setScan(scan).build();
+        }
+        // The first transaction is empty. Its index tells old keys from new ones, and it makes sure that keys have
+        // revisions.
+        TransactionRequest.Builder batch = TransactionRequest.newBuilder();
+        int bytes = 0;
+        for (KeyState key : pending) {
+            bytes += key.getKey().size();
+            if (bytes > batchKeyBytesMax) {
+                break;
+            }
+            batch.addConditions(KeyCondition.newBuilder()
+                            .setKey(key.getKey())
+                            .setRevision(key.getVersion().getRevision()))
+                    .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key.getKey()));
+        }
+        batchKeys = batch.getStepsCount();
+        return ClientRequest.newBuilder().setTransaction(batch).build();
+    }
+
+    /** Takes the response to a scan. */
+    public void onPage(ScanReply page) {
+        List<KeyState> keys = page.getKeysList();
+        pending = keys.stream()
+                .filter(key -> key.getVersion().getRevision() <= startIndex)
+                .toList();
+        isScanned = keys.isEmpty() || keys.size() == page.getCount();
+        if (!isScanned) {
+            continueAt(Spans.behind(keys.get(keys.size() - 1).getKey()));
+        }
+    }
+
+    /** Takes the log index of a transaction, and whether its conditions succeeded. */
+    public void onTransaction(long index, boolean succeeded) {
+        if (startIndex < 0) {
+            startIndex = index;
+        } else if (succeeded) {
+            deleted += batchKeys;
+            pending = pending.subList(batchKeys, pending.size());
+        } else {
+            // The next scan lacks a key of this batch or finds it newer, so each retry makes progress.
+            continueAt(pending.get(0).getKey());
+            pending = List.of();
+            isScanned = false;
+        }
+    }
+
+    private void continueAt(ByteString key) {
+        scan.setSpan(scan.getSpan().toBuilder().setStart(key));
+    }
+
+    /** How many keys have been deleted. */
+    public long deleted() {
+        return deleted;
+    }
+}

@@ -1,0 +1,44 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.client.logic.Result;
+
+/** Turns failed requests into Redis errors. */
+public final class Failures {
+    private static final String NO_LEADER = "CLUSTERDOWN no leader; ";
+
+    private Failures() {}
+
+    /** The first word tells clients whether they may send it again: all but UNKNOWN mean that it is certainly not done. */
+    public static CommandException of(Session session, Result.Failed failed) {
+        String words = switch (failed.failure()) {
+            case INVALID -> "ERR ";
+            case UNKNOWN -> "UNKNOWN may or may not have taken effect; ";
+            case NOT_DONE ->
+                switch (failed.refusal()) {
+                    case DISK_FULL -> "MISCONF ";
+                    case BUSY -> "TRYAGAIN too many requests in flight; ";
+                    case NOT_LEADER -> NO_LEADER;
+                    default -> session.port().knowsLeader() ? "TRYAGAIN a node is slow or unreachable; " : NO_LEADER;
+                };
+        };
+        return new CommandException(words + failed.reason());
+    }
+
+    /** Of a transaction that only reads, and so has no effect whatever became of it. */
+    public static CommandException ofRead(Session session, Result.Failed failed) {
+        return failed.failure() == Result.Failure.UNKNOWN
+                ? of(
+                        session,
+                        new Result.Failed(Result.Failure.NOT_DONE, failed.node(), failed.term(), failed.reason(), null))
+                : of(session, failed);
+    }
+
+    /** The result of a read if it is a success. */
+    public static <R extends Result> R expect(Session session, Class<R> kind, Result result) {
+        if (result instanceof Result.Failed failed) {
+            throw ofRead(session, failed);
+        }
+        return kind.cast(result);
+    }
+}

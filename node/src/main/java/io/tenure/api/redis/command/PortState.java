@@ -1,0 +1,109 @@
+package io.tenure.api.redis.command;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.transport.client.ClientServerLimits;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** What the connections of one Redis port share. Confined to the network thread. */
+public final class PortState {
+    /** For a DEL of very many keys. */
+    private static final int COMMAND_BYTES_MIN = 8 << 20;
+
+    final Set<Session> sessions = new LinkedHashSet<>();
+    public long connectionsTaken;
+    public long commandsRead;
+    public boolean isDraining;
+
+    private final RedisNode node;
+    private final RedisLimits limits;
+    private final boolean isCluster;
+    private final Topology topology;
+    private final Commands commands = new Commands();
+    private final LoadedScripts scripts = new LoadedScripts();
+    private final long startNanos;
+
+    /**
+     * Creates the state of a port.
+     *
+     * @param isCluster whether the port acts as a node of Redis Cluster, and so redirects clients to the leader
+     * @param advertised where clients find it
+     */
+    public PortState(RedisNode node, RedisLimits limits, boolean isCluster, HostPort advertised) {
+        this.node = node;
+        this.limits = limits;
+        this.isCluster = isCluster;
+        topology = new Topology(node, isCluster, advertised);
+        startNanos = node.network().clock().nanoTime();
+    }
+
+    /** Adds a connection, and returns false if there are too many. */
+    public boolean admit(Session session) {
+        sessions.add(session);
+        return sessions.size() <= limits.clients().connectionsMax();
+    }
+
+    public ClientServerLimits clientLimits() {
+        return limits.clients();
+    }
+
+    public RedisNode node() {
+        return node;
+    }
+
+    public Forwarder forwarder() {
+        return node.forwarder();
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    public Commands commands() {
+        return commands;
+    }
+
+    public LoadedScripts scripts() {
+        return scripts;
+    }
+
+    public boolean knowsLeader() {
+        return node.status().get().leader() >= 0;
+    }
+
+    public boolean isCluster() {
+        return isCluster;
+    }
+
+    public String mode() {
+        return isCluster ? "cluster" : "standalone";
+    }
+
+    /** The listener that forwards takes writes on every node. */
+    public boolean isMaster() {
+        return !isCluster || topology.leaderElsewhere() == null;
+    }
+
+    public long uptimeSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(node.network().clock().nanoTime() - startNanos);
+    }
+
+    public int timeoutMillis() {
+        return limits.timeoutMillis();
+    }
+
+    public int readOnlyStalenessMillis() {
+        return limits.readOnlyStalenessMillis();
+    }
+
+    public int valueBytesMax() {
+        return limits.clients().valueBytesMax();
+    }
+
+    public int commandBytesMax() {
+        return Math.max(COMMAND_BYTES_MIN, Limits.clientFrameBytesMax(valueBytesMax()));
+    }
+}

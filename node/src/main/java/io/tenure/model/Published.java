@@ -1,0 +1,19 @@
+package io.tenure.model;
+
+import io.tenure.raft.Freshness;
+import io.tenure.raft.lease.Lease;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** What the Raft agent publishes for other threads. Any thread may read it. */
+public final class Published {
+    /** Null while this replica has no lease. */
+    public final AtomicReference<Lease> lease = new AtomicReference<>();
+
+    /** Null until the replica has started. */
+    public final AtomicReference<NodeStatus> status = new AtomicReference<>();
+
+    /** How recent the local data is, or null if that is unknown. */
+    public final AtomicReference<Freshness> freshness = new AtomicReference<>();
+
+    public final PlacementBoard placement = new PlacementBoard();
+}

@@ -1,0 +1,42 @@
+package io.tenure.replica;
+
+import io.tenure.cluster.PeerRepairs;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.PendingClusterTime;
+import io.tenure.model.ReceivedSnapshot;
+import io.tenure.raft.Output;
+import io.tenure.raft.Persist;
+import io.tenure.raft.TimeReading;
+import io.tenure.stage.Inbox;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The queues and counters between the Raft agent and the log stage. */
+final class LogQueues {
+    /** Each write contains everything that accumulated in one turn or more. */
+    private static final int PERSISTS_MAX = 8;
+
+    /** At most two reads for each peer, and the chunks of one snapshot. */
+    private static final int DISK_TASKS_MAX = 128;
+
+    final Inbox<Persist> persists;
+    final Inbox<Output.DiskTask> diskTasks;
+    final PeerRepairs repairs;
+    final PendingClusterTime time;
+    final AtomicLong commitIndex = new AtomicLong();
+
+    /** All writes up to this sequence number are synced. */
+    final AtomicLong persistedSeq = new AtomicLong();
+
+    /** The last snapshot from a leader that was verified. */
+    final AtomicReference<ReceivedSnapshot> received = new AtomicReference<>();
+
+    final AtomicReference<DiskSpace> disk = new AtomicReference<>(DiskSpace.UNKNOWN);
+
+    LogQueues(Wakeups wakeups, TimeReading storedTime) {
+        persists = new Inbox<>(PERSISTS_MAX, wakeups.log, wakeups.raft);
+        diskTasks = new Inbox<>(DISK_TASKS_MAX, wakeups.log);
+        repairs = new PeerRepairs(wakeups.log, wakeups.raft);
+        time = new PendingClusterTime(storedTime, wakeups.log);
+    }
+}

@@ -1,0 +1,42 @@
+package io.tenure.replica;
+
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerSender;
+import io.tenure.config.SettingsLimits;
+import io.tenure.gateway.ClientQueues;
+import io.tenure.model.ApplyBatch;
+import io.tenure.raft.Input;
+import io.tenure.stage.Inbox;
+
+/**
+ * What connects the Raft agent to the other stages. Clients and each peer have their own queue, so that neither client load nor a
+ * flood from one member can cause an election.
+ *
+ * @param events what this node reports to its core: finished disk tasks, link changes and leadership transfers
+ */
+record RaftQueues(
+        PeerInbox peers,
+        PeerSender sender,
+        Inbox<Input> events,
+        ClientQueues clients,
+        LogQueues log,
+        Inbox<ApplyBatch> applier) {
+    /** For each peer. A leader has at most half as many messages with entries in flight. */
+    static final int PEER_MESSAGES_MAX = 512;
+
+    static final int EVENTS_MAX = 256;
+
+    /** The Raft agent adds one batch in each turn. */
+    static final int APPLY_BATCHES_MAX = 1024;
+
+    /**
+     * The core has at most a quarter as many requests in flight, and accepts none while the queue is half full. So every response
+     * fits, even if leadership ends and all requests are refused at once.
+     */
+    static final int RESPONSES_MAX = 4 * SettingsLimits.OUTSTANDING_REQUESTS_HIGHEST;
+
+    /** Adds an event that may be dropped. Half of the queue is reserved for the results of disk tasks, which may not. */
+    static boolean offerOptional(Inbox<Input> events, Input event) {
+        return events.hasRoomFor(EVENTS_MAX / 2) && events.offer(event);
+    }
+}

@@ -1,0 +1,248 @@
+package io.tenure.replica;
+
+import io.tenure.cluster.KnownPeer;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.MemberFormats;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsLimits;
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.ApplyBatch;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.HistoryFeed;
+import io.tenure.model.Response;
+import io.tenure.model.SnapshotTask;
+import io.tenure.model.WrittenSnapshot;
+import io.tenure.raft.Entry;
+import io.tenure.raft.Input;
+import io.tenure.replica.dump.DumpWriter;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.StateFiles;
+import io.tenure.storage.wal.DiskWatch;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.LogAgent;
+import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.Scrub;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory of a replica: recovers it into the store, and creates the stages that write and verify its files. */
+final class ReplicaStorage {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaStorage.class);
+
+    private static final int SNAPSHOT_TASKS_MAX = 64;
+
+    /** Deletions may use disk space of up to the size of a snapshot divided by this. */
+    private static final int DELETIONS_SHARE = 4;
+
+    /** Watches keep this much each of recent changes, older ones and queued entries, but at most a quarter of the log's window. */
+    private static final long HISTORY_BYTES_MAX = 4 << 20;
+
+    private final Settings settings;
+    private final Dependencies dependencies;
+    private final Wakeups wakeups;
+    private final StateFiles files;
+    private final Inbox<WrittenSnapshot> writtenSnapshots;
+    private final AtomicReference<List<KnownPeer>> seenPeers = new AtomicReference<>();
+    private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
+
+    /** Members that the operator has declared empty, with {@code tenure begin}. */
+    final SortedSet<Integer> emptyMembers;
+
+    final MemberFormats formats;
+    final StateMachine store;
+    final SessionTable sessions;
+    final HistoryFeed history;
+    final Journal journal;
+    final LogQueues queues;
+    final SnapshotSchedule schedule;
+    final DumpWriter dump;
+    final Applier applier;
+    final LogAgent log;
+    final SnapshotStage snapshots;
+    final ScrubStage scrub;
+
+    ReplicaStorage(
+            Settings settings,
+            Dependencies dependencies,
+            Wakeups wakeups,
+            Inbox<Input> events,
+            Inbox<ApplyBatch> batches,
+            Inbox<Response> responses) {
+        this.settings = settings;
+        this.dependencies = dependencies;
+        this.wakeups = wakeups;
+        SettingsLimits limits = settings.limits();
+        MemoryBounds memory = dependencies.bounds().memory();
+        files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
+        emptyMembers =
+                files.members().hold(settings.memberIds(), settings.source().fileName());
+        formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
+        store = new StateMachine(memory);
+        dump = newDump();
+        history = new HistoryFeed(
+                Math.min(HISTORY_BYTES_MAX, limits.logWindowBytesMax() / 4), wakeups.gateway, wakeups.log);
+        Inbox<SnapshotTask> snapshotTasks = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.snapshot);
+        applier = new Applier(store, dependencies.clock(), batches, responses, snapshotTasks, this::onApplied);
+        sessions = new SessionTable(limits.sessionsMax(), limits.requestWindow(), memory.requestIdsMax());
+
+        Replay replay = new Replay(sessions, store, applier, dependencies.background());
+        journal = replay.openJournal(settings, dependencies);
+        Recovery recovery = journal.recovery();
+        sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
+        seenPeers.set(recovery.peers());
+        storedPeers.set(recovery.peers());
+        queues = new LogQueues(
+                wakeups, files.time().read(replay.time(recovery.log().last().term())));
+        queues.commitIndex.set(recovery.commitIndex());
+        List<Integer> ids = settings.memberIds();
+        schedule = new SnapshotSchedule(
+                settings.snapshots().everyLogBytes(),
+                SnapshotSchedule.lateShare(ids.indexOf(settings.nodeId()), ids.size()),
+                recovery.snapshot(),
+                journal.snapshotBytes(),
+                replay.committedBytes());
+
+        writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
+        log = newLogStage(events);
+        snapshots = newSnapshotStage(snapshotTasks);
+        scrub = new ScrubStage(
+                new Scrub(dependencies.disk(), settings.nodeFolder(), this::repairMetadata),
+                this::verifyStateFiles,
+                dependencies.clock(),
+                settings.scrub());
+    }
+
+    /** Returns a record of the peers that the log stage keeps on disk. */
+    KnownPeers newKnownPeers() {
+        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats);
+    }
+
+    private void storePeers(List<KnownPeer> peers) {
+        seenPeers.set(peers);
+        wakeups.log.wake();
+    }
+
+    private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
+        history.onApplied(firstIndex, entries);
+        dump.applied(firstIndex, entries, leader);
+    }
+
+    /** Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread. */
+    private long compactionReserveBytes() {
+        long snapshotBytes = store.snapshotBytes();
+        return Math.max(0, snapshotBytes - snapshots.writtenBytes()) + snapshotBytes / DELETIONS_SHARE;
+    }
+
+    private DumpWriter newDump() {
+        Disk withoutReserve = new ForwardingDisk(dependencies.disk()) {
+            @Override
+            public long usableBytes(String folder) throws IOException {
+                return Math.max(0, super.usableBytes(folder) - compactionReserveBytes());
+            }
+        };
+        return new DumpWriter(
+                withoutReserve,
+                settings.nodeFolder(),
+                settings.nodeId(),
+                settings.dump(),
+                settings.limits().diskReserveBytes(),
+                dependencies.clock(),
+                wakeups.dump);
+    }
+
+    private LogAgent newLogStage(Inbox<Input> events) {
+        return new LogAgent(
+                journal,
+                dependencies.clock(),
+                new LogAgent.Core(
+                        queues.persists,
+                        queues.diskTasks,
+                        queues.commitIndex::get,
+                        seq -> dependencies.afterDisk().accept(() -> onPersisted(seq)),
+                        afterDisk(events::add)),
+                new LogAgent.SnapshotQueues(
+                        settings.snapshots().keepLogBytes(), writtenSnapshots, afterDisk(queues.received::set)),
+                new LogAgent.Peers(
+                        seenPeers::get,
+                        afterDisk(storedPeers::set),
+                        queues.repairs,
+                        afterDisk(queues.repairs::answer),
+                        formats,
+                        files.formats()),
+                new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
+                new DiskWatch(
+                        dependencies.disk(),
+                        settings.nodeFolder(),
+                        dependencies.clock(),
+                        settings.limits().diskReserveBytes(),
+                        this::compactionReserveBytes,
+                        afterDisk(this::onDiskSpace)));
+    }
+
+    private SnapshotStage newSnapshotStage(Inbox<SnapshotTask> tasks) {
+        return new SnapshotStage(
+                dependencies.disk(),
+                settings.nodeFolder(),
+                dependencies.clock(),
+                settings.snapshots().bytesPerSecondMax(),
+                settings.limits().diskReserveBytes() / 2,
+                tasks,
+                store,
+                dependencies.background(),
+                wakeups.applier,
+                afterDisk(writtenSnapshots::add));
+    }
+
+    private <T> Consumer<T> afterDisk(Consumer<T> consumer) {
+        return result -> dependencies.afterDisk().accept(() -> consumer.accept(result));
+    }
+
+    private void onPersisted(long seq) {
+        queues.persistedSeq.set(seq);
+        wakeups.raft.wake();
+    }
+
+    private void verifyStateFiles() {
+        List<String> problems = files.verify();
+        if (!problems.isEmpty()) {
+            LOGGER.warn(
+                    "Corrupt data: {}. The node repairs it from memory. Check the disk, which may be failing",
+                    String.join("; ", problems));
+            log.repairNotes(files);
+            wakeups.log.wake();
+        }
+    }
+
+    private void repairMetadata(String problems) {
+        LOGGER.warn(
+                "Corrupt data: {}. The node rewrites it from memory. Check the disk, which may be failing", problems);
+        log.mendMetadata();
+        wakeups.log.wake();
+    }
+
+    private void onDiskSpace(DiskSpace space) {
+        DiskSpace before = queues.disk.getAndSet(space);
+        boolean wasFull = before.isFull();
+        wakeups.raft.wake();
+        if (space.isFull() && !wasFull) {
+            LOGGER.warn(
+                    "{} (limits.diskReserveBytes, dataBytesMax). This node accepts"
+                            + " no writes until you free disk space; reads continue",
+                    space);
+        } else if (space.isScarce() && !before.isScarce()) {
+            LOGGER.warn("{}", space);
+        } else if ((wasFull || before.isScarce()) && !space.isFull() && !space.isScarce()) {
+            LOGGER.info("the disk of {} has free space again: {} bytes", space.folder(), space.usableBytes());
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.tenure.server;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.RedisPort;
+import io.tenure.api.redis.command.PortState;
+import io.tenure.api.redis.command.RedisLimits;
+import io.tenure.api.redis.command.RedisNode;
+import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.LinkListener;
+import io.tenure.cluster.Membership;
+import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerSender;
+import io.tenure.cluster.RedisAddresses;
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsRedis;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.Limits;
+import io.tenure.replica.Replica;
+import io.tenure.transport.Network;
+import io.tenure.transport.client.ClientServer;
+import io.tenure.transport.client.ClientServerLimits;
+import io.tenure.transport.peer.PeerLinkLimits;
+import io.tenure.transport.peer.PeerLinks;
+import io.tenure.transport.peer.PeerServer;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The peer, client and Redis ports through which a process serves one replica. One thread opens and closes them. */
+final class Listeners {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Listeners.class);
+
+    /** The whole shutdown has ten seconds. */
+    private static final int DRAIN_MILLIS_MAX = 3_000;
+
+    /** Something that can listen on an address. */
+    @FunctionalInterface
+    interface Port {
+        void open(HostPort address) throws BindException;
+    }
+
+    private final Settings settings;
+    private final Network network;
+    private final List<RedisPort> redisPorts = new ArrayList<>();
+    private PeerLinks links;
+    private PeerServer peers;
+
+    /** Null until it listens. Any thread may read it. */
+    private volatile ClientServer clients;
+
+    Listeners(Settings settings, Network network) {
+        this.settings = settings;
+        this.network = network;
+    }
+
+    /** The {@code Dependencies.Links} of a real node. Nothing connects or listens yet. */
+    PeerSender createLinks(NodeIdentity self, KnownPeers known, PeerInbox inbox, LinkListener listener) {
+        Membership membership = new Membership(
+                self,
+                settings.addresses(Settings.Member::peer),
+                known,
+                settings.memberIds(),
+                settings.source().fileName());
+        PeerLinkLimits defaults = PeerLinkLimits.defaults();
+        PeerLinkLimits limits = new PeerLinkLimits(
+                settings.limits().peerQueueBytesMax(),
+                defaults.reconnectMillisMin(),
+                defaults.reconnectMillisMax(),
+                defaults.connectMillisMax());
+        links = new PeerLinks(network, membership, limits, new SplittableRandom(), listener);
+        peers = new PeerServer(network, membership, inbox, links::reconnectNow);
+        return links;
+    }
+
+    /** Opens all ports, or throws a {@code SettingsException} that names the one that failed. */
+    void open(Replica replica, Forwarder forwarder) {
+        ClientServerLimits limits = clientLimits(settings, true);
+        SettingsRedis redis = settings.redis();
+        RedisLimits redisLimits = new RedisLimits(limits, redis.timeoutMillis(), redis.readOnlyStalenessMillis());
+        RedisNode node = new RedisNode(
+                network,
+                replica.cluster(),
+                replica.gateway(),
+                forwarder,
+                replica.published().status::get,
+                links::redisAddresses,
+                replica.store()::size,
+                replica.store().deadlines()::size);
+        peers.announce(new RedisAddresses(
+                redis.bind()
+                        .map(bind -> openRedis(node, redisLimits, false, bind))
+                        .orElse(null),
+                redis.clusterBind()
+                        .map(bind -> openRedis(node, redisLimits, true, bind))
+                        .orElse(null)));
+        openPeerPort();
+        ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
+        openRequired(settings.clientBind(), server::open);
+        clients = server;
+    }
+
+    void openPeerPort() {
+        openRequired(settings.peerBind(), peers::open);
+    }
+
+    void connectToPeers() {
+        links.open();
+    }
+
+    /** The port for clients, or the configured one while it is closed. */
+    int clientPort() {
+        ClientServer server = clients;
+        return server == null ? settings.clientBind().port() : server.address().getPort();
+    }
+
+    String describe() {
+        return "clients " + clients.address() + ", peers " + peers.address();
+    }
+
+    /** Returns the address to announce: null if the port is closed, or if other machines could not reach it. */
+    private HostPort openRedis(RedisNode node, RedisLimits limits, boolean isCluster, HostPort bind) {
+        InetAddress host = bind.resolve().getAddress();
+        HostPort own = settings.self().client();
+        HostPort advertised = host != null && host.isAnyLocalAddress() ? new HostPort(own.host(), bind.port()) : bind;
+        RedisPort port = new RedisPort(new PortState(node, limits, isCluster, advertised));
+        String key = isCluster ? "redis.clusterPort" : "redis.port";
+        if (!openOptional(settings, key, bind, settings.redis().optional(), port::open)) {
+            return null;
+        }
+        redisPorts.add(port);
+        return isLoopback(bind) && !isLoopback(own) ? null : advertised;
+    }
+
+    /** Waits until the Redis commands in flight have their replies and their connections are closed. */
+    void drainRedis() {
+        CompletableFuture<?>[] drained =
+                redisPorts.stream().map(RedisPort::drain).toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(drained).get(DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOGGER.warn(
+                    "some Redis clients did not receive their replies within {} ms; stopping anyway", DRAIN_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void close() {
+        redisPorts.forEach(RedisPort::close);
+        if (clients != null) {
+            clients.close();
+        }
+        if (peers != null) {
+            peers.close();
+            links.close().join();
+        }
+    }
+
+    /** The limits of each port for clients, whatever its protocol. */
+    static ClientServerLimits clientLimits(Settings settings, boolean warns) {
+        int valueBytesMax = settings.limits().valueBytesMax();
+        ClientServerLimits defaults = ClientServerLimits.defaults(valueBytesMax);
+        // Clients send no longer key than they are told, but this node may hold keys from before its limit was lowered.
+        return new ClientServerLimits(
+                FileDescriptors.connectionsMax(settings, warns),
+                Limits.KEY_BYTES_MAX,
+                valueBytesMax,
+                defaults.unreadBytesMax(),
+                defaults.handshakeMillisMax());
+    }
+
+    private void openRequired(HostPort address, Port port) {
+        try {
+            port.open(address);
+        } catch (BindException e) {
+            throw AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
+        }
+    }
+
+    /**
+     * Opens a Redis or HTTP port, and returns whether it listens.
+     *
+     * @param key the setting that names the port
+     * @throws io.tenure.config.SettingsException if it cannot listen and is not optional
+     */
+    static boolean openOptional(Settings settings, String key, HostPort address, boolean isOptional, Port port) {
+        try {
+            port.open(address);
+        } catch (BindException e) {
+            if (isOptional) {
+                LOGGER.warn("{}; this node runs without that listener ({})", e.getMessage(), key);
+                return false;
+            }
+            throw AbsentAddressException.refine(
+                    settings.source()
+                            .refuse(
+                                    key,
+                                    address.toString(),
+                                    e.getMessage(),
+                                    "an address of this machine and a free port"),
+                    address);
+        }
+        if (isLoopback(address)) {
+            LOGGER.info("listens on {} ({})", address, key);
+        } else {
+            LOGGER.warn(
+                    "listens on {} ({}) without passwords or TLS: anyone who can"
+                            + " reach this port can read, write and delete every key",
+                    address,
+                    key);
+        }
+        return true;
+    }
+
+    private static boolean isLoopback(HostPort address) {
+        InetAddress host = address.resolve().getAddress();
+        return host != null && host.isLoopbackAddress();
+    }
+}

@@ -1,0 +1,70 @@
+package io.tenure.server;
+
+import io.tenure.config.SettingsLimits;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.stage.Clock;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.Network;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** What a process has once, however many replicas it hosts: the event loop, background threads and the memory budget. */
+public final class ProcessResources implements AutoCloseable {
+    final Clock clock = System::nanoTime;
+
+    /** For long work outside the stages, such as filling the key table and freeing the space of deleted files. */
+    final ExecutorService background = prestarted(1, "tenure-background");
+
+    private final HeapBudget heap = HeapBudget.ofThisJvm();
+    private final int replicas;
+    private final ExecutorService resolver;
+    private final Network network;
+
+    /**
+     * Starts the threads.
+     *
+     * @param replicas how many replicas share the heap
+     * @param peers how many host names may be resolved at the same time
+     */
+    public ProcessResources(int replicas, int peers) {
+        this.replicas = replicas;
+        resolver = prestarted(Math.max(1, peers), "tenure-resolver");
+        network = Network.open(
+                task -> new Thread(task, "tenure-network"),
+                clock,
+                resolver,
+                new ClientMemory(heap.clientBytesMax(), clock));
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    MemoryBounds memoryForReplica(SettingsLimits limits) {
+        return heap.forReplica(replicas, limits.logWindowBytesMax());
+    }
+
+    /** Stops the threads. Close the nodes first. */
+    @Override
+    public void close() {
+        network.close();
+        resolver.shutdown();
+        background.shutdown();
+    }
+
+    /** The threads start now, because later the system may have none left and a link would wait for its address forever. */
+    private static ExecutorService prestarted(int threads, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
+        pool.prestartAllCoreThreads();
+        return pool;
+    }
+
+    static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+}

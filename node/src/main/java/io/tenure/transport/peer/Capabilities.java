@@ -1,0 +1,33 @@
+package io.tenure.transport.peer;
+
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.PeerFrame;
+import java.util.Arrays;
+
+/**
+ * The messages that a node can decode, as it announces them in its handshake. A node closes the connection when it gets any other
+ * message, so none is sent to it.
+ *
+ * @param messages bit N is set for the message in field N of {@code PeerFrame}
+ */
+record Capabilities(long messages) {
+    static final Capabilities OWN = new Capabilities(Arrays.stream(PeerFrame.MessageCase.values())
+            .filter(message -> message != PeerFrame.MessageCase.MESSAGE_NOT_SET)
+            .mapToLong(message -> 1L << message.getNumber())
+            .sum());
+
+    /** Fields 1 to 12, which all versions know that announce nothing. */
+    static final Capabilities BASELINE = new Capabilities(0b1_1111_1111_1110);
+
+    static Capabilities of(HelloReply hello) {
+        return hello.getPeerMessages() == 0 ? BASELINE : new Capabilities(hello.getPeerMessages());
+    }
+
+    HelloReply addTo(HelloReply hello) {
+        return hello.toBuilder().setPeerMessages(messages).build();
+    }
+
+    boolean canDecode(PeerFrame frame) {
+        return (messages >>> frame.getMessageCase().getNumber() & 1) != 0;
+    }
+}

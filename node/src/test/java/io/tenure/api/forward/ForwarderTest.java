@@ -1,0 +1,143 @@
+package io.tenure.api.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.logic.Result;
+import io.tenure.cluster.ClusterView;
+import io.tenure.config.Settings;
+import io.tenure.gateway.GatewayFixture;
+import io.tenure.gateway.GatewayLimits;
+import io.tenure.protocol.HostPort;
+import io.tenure.raft.Outcome;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.NettyStageRunner;
+import io.tenure.transport.Network;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A forwarder on node 1, whose gateway the test controls. Node 0 is a real node or is down. */
+final class ForwarderTest {
+    private static final int PATIENCE_MILLIS = 60_000;
+    private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+    private final GatewayFixture local = new GatewayFixture(new GatewayLimits(4096, 1 << 20, 64, 64, 1000));
+    private final Network network =
+            Network.open(Thread::new, System::nanoTime, Runnable::run, new ClientMemory(1 << 20, System::nanoTime));
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    private final NettyStageRunner runner = network.newRunner(failures::add);
+    private List<Integer> ports;
+    private Forwarder forwarder;
+
+    @BeforeEach
+    void start() throws IOException {
+        ports = FreePorts.find(3);
+        ClusterView cluster = new ClusterView("test", 1, new TreeMap<>(Map.of(0, address(0), 1, address(1))));
+        forwarder = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
+        runner.start(forwarder);
+    }
+
+    @AfterEach
+    void stop() {
+        runner.stop().join();
+        network.close();
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void reachesItsOwnNodeWithoutASocket() throws Exception {
+        local.lead(4);
+        Result result = submit(() -> forwarder.status(1, PATIENCE_MILLIS)).get();
+        assertThat(((Result.Status) result).status().getTerm()).isEqualTo(4);
+    }
+
+    @Test
+    void writesThroughALeaderOnAnotherNode(@TempDir Path directory) throws Exception {
+        local.follow(0, -1);
+        String settings = """
+                nodeId: 0
+                clusterId: test
+                dataDir: '%s'
+                members: [{id: 0, peer: '%s', client: '%s'}]
+                """.formatted(directory, address(2), address(0));
+        try (TenureNode leader = TenureNode.start(Settings.parse("node0.yaml", settings));
+                TenureClient client = TenureClient.connect(ClientOptions.of("127.0.0.1:" + leader.clientPort())
+                        .withTimeout(Duration.ofMillis(PATIENCE_MILLIS)))) {
+            assertThat(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)).get())
+                    .isInstanceOf(Result.Written.class);
+            assertThat(client.get("key")).contains("key");
+        }
+    }
+
+    @Test
+    void aWriteThatNoNodeAcceptedIsNotDone() throws Exception {
+        local.follow(0, -1);
+        assertThat(failure(submit(() -> forwarder.set(KEY, KEY, 100))).failure())
+                .isEqualTo(Result.Failure.NOT_DONE);
+    }
+
+    @Test
+    void aWriteInFlightAtShutdownIsUnknownAndALaterOneIsNotDone() throws Exception {
+        local.lead(4);
+        CompletableFuture<Result> inFlight = submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
+        awaitRequest("OPEN");
+        network.loop()
+                .submit(() -> local.reply(Outcome.DONE, 10, 5L << 32 | 1, null))
+                .get();
+        awaitRequest("SET key key");
+        runner.stop().join();
+        assertThat(failure(inFlight).failure()).isEqualTo(Result.Failure.UNKNOWN);
+        assertThat(failure(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)))
+                        .failure())
+                .isEqualTo(Result.Failure.NOT_DONE);
+    }
+
+    @Test
+    void requestsBeyondTheMemoryLimitAreRefusedAtOnce() throws Exception {
+        ByteString large = ByteString.copyFromUtf8("v".repeat(1 << 20));
+        List<CompletableFuture<Result>> admitted = Stream.generate(
+                        () -> submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+                .limit(Admission.IN_FLIGHT_BYTES_MAX / large.size() + 1)
+                .toList();
+        assertThat(failure(submit(() -> forwarder.set(KEY, large, PATIENCE_MILLIS)))
+                        .reason())
+                .contains("memory limit");
+        assertThat(admitted).noneMatch(CompletableFuture::isDone);
+    }
+
+    private void awaitRequest(String prefix) throws Exception {
+        ClusterWithPorts.await(
+                prefix,
+                () -> network.loop().submit(local::drainRing).get().stream()
+                        .anyMatch(request -> request.startsWith(prefix)));
+    }
+
+    private CompletableFuture<Result> submit(Supplier<CompletableFuture<Result>> request) {
+        return CompletableFuture.completedFuture(request).thenComposeAsync(Supplier::get, network.loop());
+    }
+
+    private static Result.Failed failure(CompletableFuture<Result> result) throws Exception {
+        return (Result.Failed) result.get();
+    }
+
+    private HostPort address(int index) {
+        return new HostPort("127.0.0.1", ports.get(index));
+    }
+}

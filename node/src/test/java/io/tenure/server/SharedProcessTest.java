@@ -1,0 +1,81 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.config.Settings;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two replicas of different Raft groups in one process, on one event loop. */
+final class SharedProcessTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void twoReplicasShareAnEventLoopAndNothingElse() throws Exception {
+        List<Integer> ports = FreePorts.find(4);
+        Settings first = settings("first", ports.get(0), ports.get(1));
+        Set<Thread> loopsBefore = eventLoops();
+        try (ProcessResources process = new ProcessResources(2, 0);
+                TenureNode second = TenureNode.start(settings("second", ports.get(2), ports.get(3)), process);
+                TenureClient two = connect(second)) {
+            try (TenureNode node = TenureNode.start(first, process);
+                    TenureClient one = connect(node)) {
+                one.execute(Transaction.of(Step.set("key", "one"), Step.set("only in first", "1")));
+                two.set("key", "two");
+                assertThat(one.get("key")).contains("one");
+                assertThat(two.get("key")).contains("two");
+                assertThat(two.get("only in first")).isEmpty();
+                assertThat(log("first")).contains("FORMAT 2").doesNotContain("two");
+                assertThat(log("second")).doesNotContain("FORMAT 2", "one");
+                assertThat(eventLoops())
+                        .filteredOn(loop -> !loopsBefore.contains(loop))
+                        .hasSize(1);
+            }
+            two.set("key", "after the first has stopped");
+            try (TenureNode restarted = TenureNode.start(first, process);
+                    TenureClient one = connect(restarted)) {
+                assertThat(one.get("key")).contains("one");
+                assertThat(two.get("key")).contains("after the first has stopped");
+            }
+        }
+    }
+
+    private Settings settings(String cluster, int peerPort, int clientPort) {
+        return Settings.parse(
+                cluster + ".yaml", """
+                nodeId: 0
+                clusterId: %s
+                dataDir: '%s'
+                members:
+                  - {id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}
+                """.formatted(cluster, directory.resolve(cluster), peerPort, clientPort));
+    }
+
+    private String log(String cluster) throws IOException {
+        return Files.readString(directory.resolve(cluster).resolve("logs_node_0/logs.txt"));
+    }
+
+    private static TenureClient connect(TenureNode node) {
+        return TenureClient.connect(
+                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)));
+    }
+
+    private static Set<Thread> eventLoops() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("tenure-network"))
+                .collect(Collectors.toSet());
+    }
+}

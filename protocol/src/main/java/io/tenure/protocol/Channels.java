@@ -1,0 +1,55 @@
+package io.tenure.protocol;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import java.net.SocketAddress;
+import java.util.function.Consumer;
+
+/**
+ * Creates every TCP channel of a node and of the SDK, so that all of them get the same options. Each method takes the code that sets
+ * up the pipeline of a new connection.
+ */
+public record Channels(EventLoop loop, Transport transport) {
+    private static final int BACKLOG = 1024;
+    private static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    /** Starts to connect. */
+    public ChannelFuture connect(SocketAddress address, int timeoutMillis, Consumer<SocketChannel> setUp) {
+        return new Bootstrap()
+                .group(loop)
+                .channel(transport.channel())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                .handler(initializer(setUp))
+                .connect(address);
+    }
+
+    /** Starts to listen. */
+    public ChannelFuture listen(SocketAddress address, Consumer<SocketChannel> setUp) {
+        return new ServerBootstrap()
+                .group(loop, loop)
+                .channel(transport.serverChannel())
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ACCEPTED_WATER_MARK)
+                .childHandler(initializer(setUp))
+                .bind(address);
+    }
+
+    private static ChannelInitializer<SocketChannel> initializer(Consumer<SocketChannel> setUp) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                setUp.accept(channel);
+            }
+        };
+    }
+}
