@@ -9,7 +9,7 @@
   <logger name="io.tenure.storage.wal.JournalRecovery" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.storage.repair.RepairStage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.RaftAgent" level="${test.log:-ERROR}"/>
-  <logger name="io.tenure.replica.Replica" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.ReplicaStorage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.dump.DumpWriter" level="${test.log:-ERROR}"/>
   <root level="${test.log:-WARN}">
     <appender-ref ref="OUT"/>

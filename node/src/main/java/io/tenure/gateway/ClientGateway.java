@@ -141,7 +141,7 @@ public final class ClientGateway implements Stage {
 
     /** A client connected; what it asks comes with the handle returned. */
     public Client connect(Caller caller, ClientConnection connection) {
-        return new Client(caller, meter.counting(connection));
+        return new Client(caller, connection);
     }
 
     /**
@@ -192,7 +192,7 @@ public final class ClientGateway implements Stage {
 
     private boolean refuse(Client client, long id, String wrong) {
         if (wrong != null) {
-            client.connection.send(responses.invalid(id, wrong));
+            respond(client, responses.invalid(id, wrong));
         }
         return wrong != null;
     }
@@ -223,14 +223,14 @@ public final class ClientGateway implements Stage {
         boolean byLease = mode == ReadMode.LEASE || mode == ReadMode.FOLLOWER || mode == ReadMode.BOUNDED;
         if (byLease && leaseRead.read(key)) {
             meter.onReadAtOnce(mode);
-            client.connection.send(responses.leaseRead(id, shape, leaseRead));
+            respond(client, responses.leaseRead(id, shape, leaseRead));
             return;
         }
         boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
         long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
         if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
             meter.onReadAtOnce(mode);
-            client.connection.send(responses.localRead(id, shape, localRead));
+            respond(client, responses.localRead(id, shape, localRead));
             return;
         }
         long ticket = take(client, id, kindOf(mode));
@@ -264,7 +264,7 @@ public final class ClientGateway implements Stage {
             listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
         }
         meter.onReadAtOnce(ageMillisMax == 0 ? ReadMode.LEASE : ReadMode.BOUNDED);
-        meter.onReply(io.tenure.protocol.proto.Outcome.DONE);
+        meter.onDone();
         return true;
     }
 
@@ -340,7 +340,8 @@ public final class ClientGateway implements Stage {
             }
         };
         if (!watches.poll(RequestValidator.spanOf(request.getSpan()), request, watcher)) {
-            client.connection.send(
+            respond(
+                    client,
                     responses.busy(id, watches.size() + " watches are waiting on this node, which is its limit"));
         }
     }
@@ -438,7 +439,7 @@ public final class ClientGateway implements Stage {
             client.reads = 0;
             client.writes = 0;
         }
-        client.connection.send(responses.nodeStatus(id, request.getSlowWrites() ? recorder.slowest(now()) : List.of()));
+        respond(client, responses.nodeStatus(id, request.getSlowWrites() ? recorder.slowest(now()) : List.of()));
     }
 
     private void onOpenSession(Client client, long id) {
@@ -490,7 +491,7 @@ public final class ClientGateway implements Stage {
     }
 
     private void refuseBusy(Client client, long id, String reason) {
-        client.connection.send(responses.busy(id, reason));
+        respond(client, responses.busy(id, reason));
         pause(client);
     }
 
@@ -589,6 +590,7 @@ public final class ClientGateway implements Stage {
             long requestId = tickets.requestId(slot);
             releaseDone(slot);
             if (!client.closed) {
+                meter.onDone();
                 client.connection.sendWritten(requestId, responses.nodeId(), done.term(), done.leader(), write.index());
                 noteAnswered(client);
             }
@@ -606,6 +608,7 @@ public final class ClientGateway implements Stage {
         if (!evaluated.verdict().isOneSet()) {
             send(client, Responses.judged(requestId, responses.nodeId(), evaluated));
         } else if (!client.closed) {
+            meter.onDone();
             client.connection.sendJudgedSet(requestId, responses.nodeId(), evaluated);
             noteAnswered(client);
         }
@@ -650,12 +653,17 @@ public final class ClientGateway implements Stage {
 
     private void send(Client client, ClientReply answer) {
         if (!client.closed) {
-            client.connection.send(answer);
+            respond(client, answer);
             client.unflushedBytes += answer.getSerializedSize();
             budget.spend(
                     TurnBudget.ITEM_BYTES + answer.getSerializedSize() + (long) TurnBudget.ITEM_BYTES * keysOf(answer));
             noteAnswered(client);
         }
+    }
+
+    private void respond(Client client, ClientReply reply) {
+        meter.onReply(reply);
+        client.connection.send(reply);
     }
 
     private static int keysOf(ClientReply answer) {

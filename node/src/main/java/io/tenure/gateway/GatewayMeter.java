@@ -1,6 +1,5 @@
 package io.tenure.gateway;
 
-import io.tenure.model.Response;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
@@ -60,13 +59,14 @@ public final class GatewayMeter {
         return end.ordinal();
     }
 
-    void onReply(Outcome outcome) {
-        replies[outcome.getNumber()]++;
+    /** Counts a successful response that is sent without a message object. */
+    void onDone() {
+        replies[Outcome.DONE_VALUE]++;
     }
 
-    /** The same connection, whose answers are counted. */
-    ClientConnection counting(ClientConnection connection) {
-        return new Counting(connection);
+    void onReply(ClientReply reply) {
+        replies[reply.getOutcomeValue()]++;
+        watchResyncs += reply.getWatch().getCompacted() ? 1 : 0;
     }
 
     /** Answers with this outcome. */
@@ -102,57 +102,5 @@ public final class GatewayMeter {
     /** Watchers who were told that the log does not reach back to their place. */
     public long watchResyncs() {
         return watchResyncs;
-    }
-
-    private final class Counting implements ClientConnection {
-        private final ClientConnection connection;
-
-        Counting(ClientConnection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public void send(ClientReply reply) {
-            onReply(reply.getOutcome());
-            watchResyncs += reply.getWatch().getCompacted() ? 1 : 0;
-            connection.send(reply);
-        }
-
-        @Override
-        public void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
-            onReply(Outcome.DONE);
-            connection.sendWritten(requestId, nodeId, term, leaderId, index);
-        }
-
-        @Override
-        public void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
-            onReply(Outcome.DONE);
-            connection.sendJudgedSet(requestId, nodeId, evaluated);
-        }
-
-        @Override
-        public boolean hasRoom() {
-            return connection.hasRoom();
-        }
-
-        @Override
-        public boolean isCongested() {
-            return connection.isCongested();
-        }
-
-        @Override
-        public void flush() {
-            connection.flush();
-        }
-
-        @Override
-        public void pauseReading() {
-            connection.pauseReading();
-        }
-
-        @Override
-        public void resumeReading() {
-            connection.resumeReading();
-        }
     }
 }

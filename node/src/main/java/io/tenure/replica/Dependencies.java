@@ -1,12 +1,12 @@
 package io.tenure.replica;
 
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.SettingsTiming;
 import io.tenure.kv.store.MemoryBounds;
+import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
 import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
@@ -56,7 +56,8 @@ public record Dependencies(
          *
          * @param known the data directory that each peer had when it last connected
          * @param peers receives their messages
+         * @param linkEvents may drop events, because the core learns the same from messages a little later
          */
-        PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, LinkListener listener);
+        PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents);
     }
 }

@@ -34,9 +34,4 @@ record RaftQueues(
      * fits, even if leadership ends and all requests are refused at once.
      */
     static final int RESPONSES_MAX = 4 * SettingsLimits.OUTSTANDING_REQUESTS_HIGHEST;
-
-    /** Adds an event that may be dropped. Half of the queue is reserved for the results of disk tasks, which may not. */
-    static boolean offerOptional(Inbox<Input> events, Input event) {
-        return events.hasRoomFor(EVENTS_MAX / 2) && events.offer(event);
-    }
 }

@@ -71,14 +71,13 @@ public final class Replica {
                 recovery.hardState().rejoining());
         cluster = new ClusterView(settings.clusterId(), settings.nodeId(), settings.addresses(Settings.Member::client));
         PeerInbox peers = new PeerInbox(settings.peerIds(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
-        PeerSender sender =
-                dependencies.links().connect(identity, storage.newKnownPeers(), peers, new LinkHints(events));
+        PeerSender sender = dependencies.links().connect(identity, storage.newKnownPeers(), peers, this::offerOptional);
         ClientQueues clients = new ClientQueues(
                 new ClientRing(
                         settings.limits().clientRingBytes(),
                         Limits.KEY_BYTES_MAX + settings.limits().valueBytesMax()),
                 wakeups.raft,
-                transfer -> RaftQueues.offerOptional(events, transfer),
+                this::offerOptional,
                 responses,
                 storage.history,
                 new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {})); // The response that follows wakes the gateway.
@@ -187,6 +186,11 @@ public final class Replica {
     /** Passes an event to the core, and returns false if the queue is full. Any thread. */
     public boolean offer(Input event) {
         return events.offer(event);
+    }
+
+    /** Half of the queue is reserved for the results of disk tasks, which must not be dropped. */
+    private boolean offerOptional(Input event) {
+        return events.hasRoomFor(RaftQueues.EVENTS_MAX / 2) && offer(event);
     }
 
     /** The index of the last durable entry. Call it on the log stage's thread, or after that stage is closed. */

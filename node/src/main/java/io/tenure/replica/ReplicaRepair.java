@@ -5,7 +5,6 @@ import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.config.Settings;
 import io.tenure.raft.HardState;
-import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.MembersFile;
@@ -70,9 +69,7 @@ public final class ReplicaRepair {
                 settings.peerIds(),
                 dependencies.clock(),
                 inbox,
-                dependencies
-                        .links()
-                        .connect(identity, known, inbox, new LinkHints(new Inbox<>(RaftQueues.EVENTS_MAX, wakeup))),
+                dependencies.links().connect(identity, known, inbox, event -> wakeup.wake()),
                 () -> dependencies.afterDisk().accept(done));
     }
 

@@ -6,7 +6,6 @@ import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -15,7 +14,7 @@ import io.tenure.cluster.RedisAddresses;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsRedis;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.Limits;
+import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.ClientServer;
@@ -32,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,20 +63,15 @@ final class Listeners {
     }
 
     /** The {@code Dependencies.Links} of a real node. Nothing connects or listens yet. */
-    PeerSender createLinks(NodeIdentity self, KnownPeers known, PeerInbox inbox, LinkListener listener) {
+    PeerSender createLinks(NodeIdentity self, KnownPeers known, PeerInbox inbox, Consumer<Input> linkEvents) {
         Membership membership = new Membership(
                 self,
                 settings.addresses(Settings.Member::peer),
                 known,
                 settings.memberIds(),
                 settings.source().fileName());
-        PeerLinkLimits defaults = PeerLinkLimits.defaults();
-        PeerLinkLimits limits = new PeerLinkLimits(
-                settings.limits().peerQueueBytesMax(),
-                defaults.reconnectMillisMin(),
-                defaults.reconnectMillisMax(),
-                defaults.connectMillisMax());
-        links = new PeerLinks(network, membership, limits, new SplittableRandom(), listener);
+        PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
+        links = new PeerLinks(network, membership, limits, new SplittableRandom(), linkEvents);
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);
         return links;
     }
@@ -167,15 +162,9 @@ final class Listeners {
 
     /** The limits of each port for clients, whatever its protocol. */
     static ClientServerLimits clientLimits(Settings settings, boolean warns) {
-        int valueBytesMax = settings.limits().valueBytesMax();
-        ClientServerLimits defaults = ClientServerLimits.defaults(valueBytesMax);
-        // Clients send no longer key than they are told, but this node may hold keys from before its limit was lowered.
-        return new ClientServerLimits(
+        return ClientServerLimits.of(
                 FileDescriptors.connectionsMax(settings, warns),
-                Limits.KEY_BYTES_MAX,
-                valueBytesMax,
-                defaults.unreadBytesMax(),
-                defaults.handshakeMillisMax());
+                settings.limits().valueBytesMax());
     }
 
     private void openRequired(HostPort address, Port port) {

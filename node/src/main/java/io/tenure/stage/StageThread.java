@@ -14,7 +14,7 @@ public final class StageThread implements Wakeable {
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
     private final WakeupFlag wakeupFlag = new WakeupFlag();
-    private final Semaphore bell = new Semaphore(0);
+    private final Semaphore permits = new Semaphore(0);
     private volatile boolean closing;
 
     /** Makes the thread; {@link #start} starts it. A stage that throws is closed, and given no further turn. */
@@ -33,7 +33,7 @@ public final class StageThread implements Wakeable {
     @Override
     public void wake() {
         if (wakeupFlag.call()) {
-            bell.release();
+            permits.release();
         }
     }
 
@@ -59,7 +59,7 @@ public final class StageThread implements Wakeable {
             stage.onStart();
             while (!closing) {
                 if (stage.doWork() == 0) {
-                    awaitBell();
+                    awaitWakeup();
                 }
                 // Before the check of closing; otherwise the wake-up from close() could be mistaken for a handled one.
                 wakeupFlag.answer();
@@ -80,13 +80,13 @@ public final class StageThread implements Wakeable {
         }
     }
 
-    private void awaitBell() throws InterruptedException {
+    private void awaitWakeup() throws InterruptedException {
         long wakeAt = stage.wakeAtNanos();
         if (wakeAt == Stage.NEVER) {
-            bell.acquire();
-        } else if (!bell.tryAcquire(wakeAt - clock.nanoTime(), TimeUnit.NANOSECONDS)) {
+            permits.acquire();
+        } else if (!permits.tryAcquire(wakeAt - clock.nanoTime(), TimeUnit.NANOSECONDS)) {
             return;
         }
-        bell.drainPermits();
+        permits.drainPermits();
     }
 }

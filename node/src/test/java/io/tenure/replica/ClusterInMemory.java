@@ -5,7 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -19,6 +18,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.server.warmup.MemoryDisk;
@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Whole nodes with the settings of real ones, but disk, network and time in memory: started, stopped and asked in microseconds. One thread. */
 final class ClusterInMemory {
@@ -68,7 +69,7 @@ final class ClusterInMemory {
                             this::connect));
         }
 
-        private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, LinkListener listener) {
+        private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents) {
             inbox = peers;
             return this;
         }

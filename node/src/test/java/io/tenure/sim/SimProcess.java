@@ -1,7 +1,6 @@
 package io.tenure.sim;
 
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -24,6 +23,7 @@ import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -345,7 +345,7 @@ final class SimProcess {
         }
     }
 
-    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, LinkListener unused) {
+    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, Consumer<Input> unused) {
         door = new SimDoor(world, node, self, known);
         peers = newPeers;
         outbox = new SimOutbox(world, this, door, codec);

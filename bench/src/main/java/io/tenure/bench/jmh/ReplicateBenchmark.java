@@ -2,7 +2,6 @@ package io.tenure.bench.jmh;
 
 import io.tenure.bench.process.Await;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -146,9 +145,9 @@ public class ReplicateBenchmark extends Forked {
                     network,
                     new Membership(
                             membership.self(), addresses, membership.known(), membership.members(), "a benchmark"),
-                    PeerLinkLimits.defaults(),
+                    PeerLinkLimits.of(64 << 20),
                     new SplittableRandom(1),
-                    new LinkListener() {});
+                    event -> {});
             links.open();
         }
 

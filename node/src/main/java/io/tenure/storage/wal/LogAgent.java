@@ -65,11 +65,7 @@ public final class LogAgent implements Stage {
 
     private final Journal journal;
     private final Clock clock;
-    private final Inbox<Persist> persists;
-    private final Inbox<Output.DiskTask> diskTasks;
-    private final LongSupplier commitIndex;
-    private final LongConsumer persisted;
-    private final Consumer<Input> completions;
+    private final Core core;
     private final SnapshotWork snapshots;
     private final Peers peers;
     private final Keys keys;
@@ -118,11 +114,7 @@ public final class LogAgent implements Stage {
         this.repairs = new RepairReads(journal);
         this.journal = journal;
         this.clock = clock;
-        this.persists = core.persists();
-        this.diskTasks = core.diskTasks();
-        this.commitIndex = core.commitIndex();
-        this.persisted = core.persisted();
-        this.completions = core.completions();
+        this.core = core;
         this.space = space;
         this.snapshots = new SnapshotWork(
                 journal,
@@ -174,7 +166,7 @@ public final class LogAgent implements Stage {
 
     @Override
     public int doWork() {
-        long commit = commitIndex.getAsLong();
+        long commit = core.commitIndex().getAsLong();
         boolean waited = !group.isEmpty();
         int taken = writeGroup();
         space.look(taken > 0, !group.isEmpty(), snapshots.isFreeing());
@@ -184,7 +176,7 @@ public final class LogAgent implements Stage {
             rolledAfter = journal.snapshot();
             journal.rollEarly();
         }
-        int read = diskTasks.drain(this::doTask, TURN_COUNT_MAX);
+        int read = core.diskTasks().drain(this::doTask, TURN_COUNT_MAX);
         read += peers.repairs().drainQuestions(question -> peers.answered().accept(repairs.read(question)));
         // Even while a group waits for room: compaction makes some.
         read += snapshots.adopt(space.isShort());
@@ -240,7 +232,7 @@ public final class LogAgent implements Stage {
     public void onClose() {
         try (journal) {
             if (!journal.hasFailed()) {
-                long commit = commitIndex.getAsLong();
+                long commit = core.commitIndex().getAsLong();
                 int taken = 1;
                 while (taken > 0) {
                     taken = writeGroup();
@@ -257,7 +249,7 @@ public final class LogAgent implements Stage {
         if (waited && clock.nanoTime() - retryAtNanos < 0) {
             return 0;
         }
-        int taken = waited ? group.size() : persists.drain(group::add, TURN_COUNT_MAX);
+        int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
         TimeReading time = keys.time().wanted();
         // Only a time that has gone back must precede the entries; any other does not hold them up.
         if (taken == 0 || waited || time.millis() < keys.timeFile().noted().millis()) {
@@ -274,7 +266,7 @@ public final class LogAgent implements Stage {
         retryAtNanos = NEVER;
         long seq = group.get(taken - 1).seq();
         group.clear();
-        persisted.accept(seq);
+        core.persisted().accept(seq);
         journal.noteTime(keys.timeFile(), time);
         return taken;
     }
@@ -291,7 +283,7 @@ public final class LogAgent implements Stage {
 
     private void fetch(Output.Fetch fetch) {
         List<Entry> entries = journal.read(fetch.firstIndex(), fetch.bytesMax());
-        completions.accept(new Input.Fetched(fetch.peer(), fetch.firstIndex(), entries));
+        core.completions().accept(new Input.Fetched(fetch.peer(), fetch.firstIndex(), entries));
     }
 
     private int workInBackground(long commit) {

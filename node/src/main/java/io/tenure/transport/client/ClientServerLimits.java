@@ -16,10 +16,10 @@ public record ClientServerLimits(
     /** Connections that may be open beyond those for clients, to be told that they are too many. */
     public static final int REFUSALS_MAX = 8;
 
-    /** What suits unless the settings say otherwise. */
-    public static ClientServerLimits defaults(int valueBytesMax) {
+    /** Reports the highest key limit, because the node may hold keys from before its own limit was lowered. */
+    public static ClientServerLimits of(int connectionsMax, int valueBytesMax) {
         return new ClientServerLimits(
-                10_000,
+                connectionsMax,
                 Limits.KEY_BYTES_MAX,
                 valueBytesMax,
                 (8L << 20) + 4L * valueBytesMax,

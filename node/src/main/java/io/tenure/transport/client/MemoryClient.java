@@ -28,7 +28,7 @@ public final class MemoryClient {
             protected void initChannel(Channel channel) {
                 // With a clock that stands, no request has to wait for its turn.
                 Network network = new Network(channel.eventLoop(), Transport.best(), () -> 0, Runnable::run);
-                new ClientServer(network, node, gateway, ClientServerLimits.defaults(valueBytesMax)).accept(channel);
+                new ClientServer(network, node, gateway, ClientServerLimits.of(10_000, valueBytesMax)).accept(channel);
             }
         });
     }

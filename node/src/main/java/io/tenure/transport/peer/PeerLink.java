@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.RedisAddresses;
@@ -23,6 +22,7 @@ import io.tenure.protocol.SocketErrors;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Input;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Network;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ final class PeerLink {
     private final PeerLinkLimits limits;
     private final RandomGenerator jitter;
     private final FrameEncoder encoder;
-    private final LinkListener listener;
+    private final Consumer<Input> linkEvents;
 
     /** Handed over by the raft agent in this turn; its thread only. */
     List<PeerFrame> offered = new ArrayList<>();
@@ -100,7 +101,7 @@ final class PeerLink {
             PeerLinkLimits limits,
             RandomGenerator jitter,
             FrameEncoder encoder,
-            LinkListener listener) {
+            Consumer<Input> linkEvents) {
         this.peer = peer;
         this.address = address;
         this.network = network;
@@ -109,7 +110,7 @@ final class PeerLink {
         this.limits = limits;
         this.jitter = jitter;
         this.encoder = encoder;
-        this.listener = listener;
+        this.linkEvents = linkEvents;
     }
 
     /** Whether the connection is established. Any thread. */
@@ -295,7 +296,7 @@ final class PeerLink {
         if (asksWhetherGone && !closed && SocketErrors.isRefusal(cause)) {
             asksWhetherGone = false;
             // Not before what the peer had sent: that may wait to be read in this very round of the loop.
-            network.loop().execute(() -> listener.gone(peer));
+            network.loop().execute(() -> linkEvents.accept(new Input.PeerGone(peer)));
         }
     }
 
@@ -331,14 +332,14 @@ final class PeerLink {
         established = channel;
         upSinceNanos = network.clock().nanoTime();
         asksWhetherGone = false;
-        listener.up(peer);
+        linkEvents.accept(new Input.LinkUp(peer));
     }
 
     private void broke(String problem) {
         established = null;
         if (!closed) {
             LOGGER.warn("lost the connection to node {} at {}: {}", peer, address, problem);
-            listener.lost(peer);
+            linkEvents.accept(new Input.LinkLost(peer));
             asksWhetherGone = true;
             // At once, as whether somebody listens there tells a dead process from a broken link.
             long upNanos = network.clock().nanoTime() - upSinceNanos;

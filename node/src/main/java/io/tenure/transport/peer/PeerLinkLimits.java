@@ -1,7 +1,5 @@
 package io.tenure.transport.peer;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * The limits of {@link PeerLinks}.
  *
@@ -26,8 +24,8 @@ public record PeerLinkLimits(int queueBytesMax, int reconnectMillisMin, int reco
         }
     }
 
-    /** What suits links of up to some hundred milliseconds. */
-    public static PeerLinkLimits defaults() {
-        return new PeerLinkLimits(64 << 20, 20, 1_000, (int) TimeUnit.SECONDS.toMillis(3));
+    /** Uses timeouts that suit round trips of up to a few hundred milliseconds. */
+    public static PeerLinkLimits of(int queueBytesMax) {
+        return new PeerLinkLimits(queueBytesMax, 20, 1_000, 3_000);
     }
 }

@@ -2,12 +2,12 @@ package io.tenure.transport.peer;
 
 import io.netty.channel.EventLoop;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerSender;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.transport.Network;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -37,20 +38,21 @@ public final class PeerLinks implements PeerSender {
      * Makes links that do not connect yet.
      *
      * @param jitter spreads attempts to connect; used on the event loop only
+     * @param linkEvents is told on the event loop when a link is up or lost, and when a peer's process is gone
      */
     public PeerLinks(
             Network network,
             Membership membership,
             PeerLinkLimits limits,
             RandomGenerator jitter,
-            LinkListener listener) {
+            Consumer<Input> linkEvents) {
         this.loop = network.loop();
         int self = membership.self().nodeId();
         this.codec = new PeerCodec(self);
         FrameEncoder encoder = new FrameEncoder();
         membership.peerAddresses().forEach((peer, address) -> {
             if (peer != self) {
-                PeerLink link = new PeerLink(peer, address, network, membership, limits, jitter, encoder, listener);
+                PeerLink link = new PeerLink(peer, address, network, membership, limits, jitter, encoder, linkEvents);
                 links.put(peer, link);
             }
         });
@@ -83,7 +85,7 @@ public final class PeerLinks implements PeerSender {
         return link == null ? RedisAddresses.NONE : link.redisAddresses();
     }
 
-    /** Closes all links for good; done when they are closed. The listener is not told of it. */
+    /** Closes all links for good; done when they are closed. This causes no link event. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         loop.execute(() -> {

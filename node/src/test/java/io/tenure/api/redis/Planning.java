@@ -54,7 +54,7 @@ final class Planning {
                 member -> RedisAddresses.NONE,
                 () -> 1,
                 () -> 0);
-        RedisLimits limits = new RedisLimits(ClientServerLimits.defaults(VALUE_BYTES_MAX), 1000, 0);
+        RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);
         return new PortState(node, limits, isCluster, address);
     }
 

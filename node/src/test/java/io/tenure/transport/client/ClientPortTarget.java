@@ -50,7 +50,7 @@ public final class ClientPortTarget {
                 new Network(null, Transport.NIO, () -> 1, Runnable::run),
                 new NodeIdentity("test", 1, 101, 5, 9, false),
                 fixture.gateway,
-                ClientServerLimits.defaults(VALUE_BYTES_MAX));
+                ClientServerLimits.of(10_000, VALUE_BYTES_MAX));
         FramedBytes<ClientRequest> expected =
                 new FramedBytes<>(said, ClientRequest.parser(), Limits.clientFrameBytesMax(VALUE_BYTES_MAX));
         try (WatchedChannel channel = new WatchedChannel(server::accept)) {

@@ -26,7 +26,7 @@ class ClientServerResumeTest {
             new Network(null, Transport.NIO, () -> 1, Runnable::run),
             new NodeIdentity("test", 1, 101, 5, 9, false),
             node.gateway,
-            ClientServerLimits.defaults(1024));
+            ClientServerLimits.of(10_000, 1024));
 
     /** What is held back in the connection while a client is not read from is answered, and sent, without another word of it. */
     @Test

@@ -392,7 +392,7 @@ class ClientServerTest {
     void aPortThatIsTakenIsNamed() {
         HostPort taken = PeerNode.hostPort(server.address());
         ClientServer second =
-                new ClientServer(network, SELF, node.gateway, ClientServerLimits.defaults(VALUE_BYTES_MAX));
+                new ClientServer(network, SELF, node.gateway, ClientServerLimits.of(10_000, VALUE_BYTES_MAX));
 
         assertThatThrownBy(() -> second.open(taken))
                 .isInstanceOf(BindException.class)

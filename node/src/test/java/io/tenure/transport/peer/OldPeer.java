@@ -40,7 +40,7 @@ public final class OldPeer {
                         PeerNode.identity(1),
                         new TreeMap<>(Map.of(2, new HostPort("127.0.0.1", server.getLocalPort()))),
                         PeerNode.ANY_PORT,
-                        PeerLinkLimits.defaults())) {
+                        PeerLinkLimits.of(64 << 20))) {
             server.setSoTimeout(PATIENCE_MILLIS);
             one.links.open();
             try (Socket socket = server.accept()) {

@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.cluster.KnownPeers;
-import io.tenure.cluster.LinkListener;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
@@ -26,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Server and links of one node, whose core is a list. */
-public final class PeerNode implements LinkListener, AutoCloseable {
+public final class PeerNode implements AutoCloseable {
     public static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
 
     final EventLoopGroup group;
@@ -59,25 +58,20 @@ public final class PeerNode implements LinkListener, AutoCloseable {
         network = new Network(loop, transport, System::nanoTime, Runnable::run);
         Membership membership = new Membership(
                 self, peers, new KnownPeers(List.of(), changed -> {}, Format.LATEST), List.of(0, 1, 2), "a test");
-        links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this);
+        links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this::onLinkEvent);
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);
         server.open(bind);
     }
 
-    @Override
-    public void up(int peer) {
-        up.add(peer);
-    }
-
-    @Override
-    public void gone(int peer) {
-        gone.add(peer);
-    }
-
-    @Override
-    public void lost(int peer) {
-        lost.add(peer);
+    private void onLinkEvent(Input event) {
+        if (event instanceof Input.LinkUp link) {
+            up.add(link.peer());
+        } else if (event instanceof Input.PeerGone link) {
+            gone.add(link.peer());
+        } else {
+            lost.add(((Input.LinkLost) event).peer());
+        }
     }
 
     static NodeIdentity identity(int nodeId) {
