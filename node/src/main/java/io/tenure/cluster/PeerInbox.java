@@ -18,14 +18,14 @@ public final class PeerInbox {
 
     private final int[] peers;
     private final List<ManyToOneConcurrentArrayQueue<PeerMessage>> rings;
-    private final Wakeable doorbell;
+    private final Wakeable consumer;
 
     /** Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. Each offer wakes the consumer. */
-    public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable doorbell) {
+    public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable consumer) {
         this.peers = peers.stream().mapToInt(Integer::intValue).toArray();
         this.rings = new ArrayList<>(peers.size());
         peers.forEach(peer -> rings.add(new ManyToOneConcurrentArrayQueue<>(countOfEachMax)));
-        this.doorbell = doorbell;
+        this.consumer = consumer;
     }
 
     /** Puts it in and wakes the consumer; false if the ring of who sent it is full. */
@@ -33,7 +33,7 @@ public final class PeerInbox {
         if (!ringOf(from).offer(message)) {
             return false;
         }
-        doorbell.wake();
+        consumer.wake();
         return true;
     }
 

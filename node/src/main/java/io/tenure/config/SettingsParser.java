@@ -37,7 +37,7 @@ final class SettingsParser {
         String clusterId =
                 top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
         List<Member> members = members(nodeId);
-        String dataDir = SettingsFolder.read(top);
+        String dataDir = SettingsDataDir.read(top);
         Profile profile = top.choice("profile", Profile.LAN);
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);

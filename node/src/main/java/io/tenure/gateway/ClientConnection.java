@@ -24,7 +24,7 @@ public interface ClientConnection {
 
     /** Sends the response to a transaction whose result {@link TxnResult#isOneSet}. */
     default void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
-        send(Responses.judged(requestId, nodeId, evaluated));
+        send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
     /** Whether little of what was sent is still unread. */

@@ -570,7 +570,7 @@ public final class ClientGateway implements Stage {
                 onWritten(done, writes.get(i));
             }
         } else if (answer instanceof Response.Evaluated evaluated) {
-            onJudged(evaluated);
+            onEvaluated(evaluated);
         } else if (answer instanceof Response.Page page) {
             send(page.ticket(), slot -> responses.page(tickets.requestId(slot), tickets.kind(slot), page));
         } else if (answer instanceof Response.Invalid invalid) {
@@ -597,7 +597,7 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    private void onJudged(Response.Evaluated evaluated) {
+    private void onEvaluated(Response.Evaluated evaluated) {
         int slot = tickets.find(evaluated.ticket());
         if (slot < 0) {
             return;
@@ -606,7 +606,7 @@ public final class ClientGateway implements Stage {
         long requestId = tickets.requestId(slot);
         releaseDone(slot);
         if (!evaluated.verdict().isOneSet()) {
-            send(client, Responses.judged(requestId, responses.nodeId(), evaluated));
+            send(client, Responses.evaluated(requestId, responses.nodeId(), evaluated));
         } else if (!client.closed) {
             meter.onDone();
             client.connection.sendJudgedSet(requestId, responses.nodeId(), evaluated);

@@ -156,7 +156,7 @@ final class Responses {
                         + " has not been in sync with a leader recently, or has not reached the position of the watch");
     }
 
-    static ClientReply judged(long requestId, int nodeId, Response.Evaluated evaluated) {
+    static ClientReply evaluated(long requestId, int nodeId, Response.Evaluated evaluated) {
         return ClientReply.newBuilder()
                 .setId(requestId)
                 .setOutcome(Outcome.DONE)

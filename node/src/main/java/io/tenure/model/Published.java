@@ -15,5 +15,5 @@ public final class Published {
     /** How recent the local data is, or null if that is unknown. */
     public final AtomicReference<Freshness> freshness = new AtomicReference<>();
 
-    public final PlacementBoard placement = new PlacementBoard();
+    public final PlacementState placement = new PlacementState();
 }

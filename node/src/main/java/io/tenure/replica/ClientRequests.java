@@ -120,7 +120,7 @@ final class ClientRequests implements ClientRing.Handler {
     }
 
     /** The answer to a transaction; null if the ticket is no transaction's. */
-    Response takeVerdict(Output.Ready ready) {
+    Response takeResult(Output.Ready ready) {
         return transactions.takeAnswer(ready);
     }
 

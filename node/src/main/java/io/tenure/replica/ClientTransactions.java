@@ -55,7 +55,7 @@ final class ClientTransactions {
     /** Null until this leadership needs it. */
     private PendingState pendingState;
 
-    private long tipTerm;
+    private long pendingStateTerm;
 
     /** A transaction that is partly evaluated; null if there is none. It comes to {@link #onNew} again before any other request. */
     private TransactionEvaluator unfinished;
@@ -81,7 +81,7 @@ final class ClientTransactions {
 
     /** Before the requests of a turn. */
     void beginTurn() {
-        if (raft.role() != Role.LEADER || raft.currentTerm() != tipTerm) {
+        if (raft.role() != Role.LEADER || raft.currentTerm() != pendingStateTerm) {
             pendingState = null;
             unfinished = null;
         } else if (pendingState != null) {
@@ -92,14 +92,14 @@ final class ClientTransactions {
     /** Deletes keys that have expired, if that is due. */
     void sweep() {
         if (unfinished == null) {
-            expiry.sweep(this::tip);
+            expiry.sweep(this::pendingState);
         }
     }
 
-    private PendingState tip() {
+    private PendingState pendingState() {
         if (pendingState == null) {
             pendingState = new PendingState(raft.log(), store, budget);
-            tipTerm = raft.currentTerm();
+            pendingStateTerm = raft.currentTerm();
         }
         return pendingState;
     }
@@ -123,7 +123,7 @@ final class ClientTransactions {
         proposals.proposeIfChanging(keyHash);
         boolean holds = waitingBytes <= WAITING_BYTES_MAX
                 && store.switchIndex() > 0
-                && tip().isPrepared()
+                && pendingState().isPrepared()
                 && pendingState.catchUp()
                 && pendingState.hasRevisionWithoutDeadline(key, write.revision());
         if (!holds
@@ -146,11 +146,11 @@ final class ClientTransactions {
         for (ByteString key : keys) {
             proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
         }
-        if (!tip().prepare(keys)) {
+        if (!pendingState().prepare(keys)) {
             return false;
         }
         expiry.deleteOverdue(keys, pendingState);
-        if (waitingBytes > WAITING_BYTES_MAX || !tip().catchUp()) {
+        if (waitingBytes > WAITING_BYTES_MAX || !pendingState().catchUp()) {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else if (store.switchIndex() == 0) {
             switchFormat(ticket);

@@ -2,7 +2,7 @@ package io.tenure.replica;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenure.kv.store.Deadlines;
+import io.tenure.kv.store.ExpiryIndex;
 import io.tenure.kv.txn.PendingState;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
@@ -31,7 +31,7 @@ final class Expiry {
     private static final int KEY_BYTES_A_LINE = 64 << 10;
 
     private final Raft raft;
-    private final Deadlines deadlines;
+    private final ExpiryIndex deadlines;
     private final Clock clock;
     private final Proposals proposals;
     private final Consumer<Input> step;
@@ -42,7 +42,7 @@ final class Expiry {
     /** Where the sweep goes on, ahead of deletions that are not applied yet; null to begin anew. */
     private byte[] sweptKey;
 
-    Expiry(Raft raft, Deadlines deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
+    Expiry(Raft raft, ExpiryIndex deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
         this.raft = raft;
         this.deadlines = deadlines;
         this.clock = clock;
@@ -55,7 +55,7 @@ final class Expiry {
     void beginTurn(long now) {
         turnNanos = now;
         boolean had = hasDeadlines;
-        hasDeadlines = deadlines.firstMillis() != Deadlines.NONE;
+        hasDeadlines = deadlines.firstMillis() != ExpiryIndex.NONE;
         if (had || hasDeadlines) {
             step.accept(new Input.Deadlines(hasDeadlines));
         }
@@ -72,7 +72,7 @@ final class Expiry {
     /** When {@link #sweep} has something to do. */
     long dueNanos() {
         long firstMillis = deadlines.firstMillis();
-        if (firstMillis == Deadlines.NONE || raft.lease() == null) {
+        if (firstMillis == ExpiryIndex.NONE || raft.lease() == null) {
             return Stage.NEVER;
         }
         long leftNanos = Math.min(
@@ -82,7 +82,7 @@ final class Expiry {
     }
 
     /** Deletes the next expired keys if that is due. The pending state is requested only then. */
-    void sweep(Supplier<PendingState> tip) {
+    void sweep(Supplier<PendingState> pendingState) {
         if (!hasDeadlines || dueNanos() > turnNanos) {
             return;
         }
@@ -91,9 +91,9 @@ final class Expiry {
         List<ByteString> keys = due.stream()
                 .map(each -> UnsafeByteOperations.unsafeWrap(KeyValue.keyBytes(each)))
                 .toList();
-        if (tip.get().prepare(keys)) {
-            sweptKey = due.size() < KEYS_A_SWEEP || !tip.get().catchUp() ? null : due.get(due.size() - 1);
-            deleteOverdue(keys, tip.get());
+        if (pendingState.get().prepare(keys)) {
+            sweptKey = due.size() < KEYS_A_SWEEP || !pendingState.get().catchUp() ? null : due.get(due.size() - 1);
+            deleteOverdue(keys, pendingState.get());
         }
     }
 

@@ -428,7 +428,7 @@ final class RaftAgent implements Stage {
         List<Response> verdicts = new ArrayList<>();
         for (Output.Ready ready : output.ready()) {
             Query query = requests.takeQuery(ready.ticket());
-            Response verdict = requests.takeVerdict(ready);
+            Response verdict = requests.takeResult(ready);
             if (query != null) {
                 reads.add(new ApplyBatch.Read(ready.ticket(), query, ready.index()));
             } else if (verdict != null) {

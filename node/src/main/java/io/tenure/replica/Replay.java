@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Builds the state of a node from what its journal holds, while that is opened: the snapshot, then the entries after it. */
+/** Rebuilds the store and the session table while the journal is opened: first the snapshot, then the entries after it. */
 final class Replay implements JournalVisitor {
 
     private final SessionTable sessions;

@@ -28,7 +28,7 @@ import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
-import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.RecoveredState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,7 +61,7 @@ public final class Replica {
         Inbox<Response> responses = new Inbox<>(RaftQueues.RESPONSES_MAX, wakeups.gateway, wakeups.raft);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, wakeups.applier, wakeups.raft);
         storage = new ReplicaStorage(settings, dependencies, wakeups, events, batches, responses);
-        Recovery recovery = storage.journal.recovery();
+        RecoveredState recovery = storage.journal.recovery();
         identity = new NodeIdentity(
                 settings.clusterId(),
                 settings.nodeId(),
@@ -88,7 +88,7 @@ public final class Replica {
 
     private RaftAgent newRaftAgent(Settings settings, Dependencies dependencies, RaftQueues queues) {
         Clock clock = dependencies.clock();
-        Recovery recovery = storage.journal.recovery();
+        RecoveredState recovery = storage.journal.recovery();
         Raft raft = new Raft(
                 settings.toParameters().withSentMax(dependencies.bounds().sentMax()),
                 new Recovered(

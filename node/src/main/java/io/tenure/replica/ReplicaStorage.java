@@ -25,7 +25,7 @@ import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.wal.DiskWatch;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.LogAgent;
-import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.RecoveredState;
 import io.tenure.storage.wal.Scrub;
 import java.io.IOException;
 import java.util.List;
@@ -97,7 +97,7 @@ final class ReplicaStorage {
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
         journal = replay.openJournal(settings, dependencies);
-        Recovery recovery = journal.recovery();
+        RecoveredState recovery = journal.recovery();
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
         seenPeers.set(recovery.peers());
         storedPeers.set(recovery.peers());
@@ -226,7 +226,7 @@ final class ReplicaStorage {
     private void repairMetadata(String problems) {
         LOGGER.warn(
                 "Corrupt data: {}. The node rewrites it from memory. Check the disk, which may be failing", problems);
-        log.mendMetadata();
+        log.repairMetadata();
         wakeups.log.wake();
     }
 

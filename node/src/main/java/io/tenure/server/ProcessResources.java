@@ -1,5 +1,6 @@
 package io.tenure.server;
 
+import io.tenure.api.http.HttpPort;
 import io.tenure.config.SettingsLimits;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.stage.Clock;
@@ -10,7 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** What a process has once, however many replicas it hosts: the event loop, background threads and the memory budget. */
+/** What a process has once, however many replicas it hosts: the event loops, background threads and the memory budget. */
 public final class ProcessResources implements AutoCloseable {
     final Clock clock = System::nanoTime;
 
@@ -21,6 +22,7 @@ public final class ProcessResources implements AutoCloseable {
     private final int replicas;
     private final ExecutorService resolver;
     private final Network network;
+    private Network httpNetwork;
 
     /**
      * Starts the threads.
@@ -42,13 +44,24 @@ public final class ProcessResources implements AutoCloseable {
         return network;
     }
 
+    /** The event loop of the HTTP port, which starts on first use. */
+    synchronized Network httpNetwork() {
+        if (httpNetwork == null) {
+            httpNetwork = HttpPort.openNetwork(task -> new Thread(task, "tenure-http"), network);
+        }
+        return httpNetwork;
+    }
+
     MemoryBounds memoryForReplica(SettingsLimits limits) {
         return heap.forReplica(replicas, limits.logWindowBytesMax());
     }
 
     /** Stops the threads. Close the nodes first. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (httpNetwork != null) {
+            httpNetwork.close();
+        }
         network.close();
         resolver.shutdown();
         background.shutdown();

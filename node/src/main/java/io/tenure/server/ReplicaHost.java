@@ -1,7 +1,7 @@
 package io.tenure.server;
 
 import io.tenure.api.forward.Forwarder;
-import io.tenure.api.http.Serving;
+import io.tenure.api.http.ReplicaBridge;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsLimits;
@@ -46,7 +46,7 @@ final class ReplicaHost implements AutoCloseable {
     private static final int USUAL_VALUE_BYTES = 100;
 
     /** A replica that serves clients. */
-    record Open(Replica replica, Serving serving) {}
+    record Open(Replica replica, ReplicaBridge serving) {}
 
     private final Settings settings;
     private final ProcessResources process;
@@ -103,7 +103,7 @@ final class ReplicaHost implements AutoCloseable {
         listeners.connectToPeers();
         open = new Open(
                 replica,
-                new Serving(
+                new ReplicaBridge(
                         network,
                         replica.gateway(),
                         forwarder,

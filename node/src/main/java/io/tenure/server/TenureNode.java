@@ -1,8 +1,8 @@
 package io.tenure.server;
 
 import io.tenure.api.http.HttpPort;
-import io.tenure.api.http.Observed;
-import io.tenure.api.http.Serving;
+import io.tenure.api.http.NodeView;
+import io.tenure.api.http.ReplicaBridge;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.server.metrics.NodeMetrics;
@@ -12,7 +12,6 @@ import io.tenure.stage.TaskPipeline;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
-import io.tenure.transport.Network;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -32,20 +31,20 @@ import org.slf4j.LoggerFactory;
 public final class TenureNode implements NodeProcess {
     private static final Logger LOGGER = LoggerFactory.getLogger(TenureNode.class);
 
-    /** Pause before a start is tried again for which the disk had no room. */
-    private static final long ROOM_PAUSE_MILLIS_MIN = 1_000;
+    /** The pause before a start is retried after the disk was full. */
+    private static final long RETRY_PAUSE_MILLIS_MIN = 1_000;
 
-    /** The pause is this many times as long as the attempt, which reads the whole log: most of the time is left to others. */
-    private static final int ROOM_PAUSE_SHARE = 4;
+    /** Each attempt reads the whole log, so the pause is at least this many times as long as the attempt. */
+    private static final int RETRY_PAUSE_SHARE = 4;
 
-    private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Settings settings;
     private final ProcessResources process;
     private final boolean ownsProcess;
     private final Clock clock;
 
-    /** Opens, repairs and closes runs, one thing at a time; takes nothing more once it is shut down. */
+    /** Opens, repairs and closes the replica, one task at a time. It drops tasks after its shutdown. */
     private final ExecutorService runner = new ThreadPoolExecutor(
             1,
             1,
@@ -59,23 +58,20 @@ public final class TenureNode implements NodeProcess {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final LatencyHistogram fsyncTimes = new LatencyHistogram();
-    private final CorruptionHistory damages = new CorruptionHistory();
+    private final CorruptionHistory corruptions = new CorruptionHistory();
 
-    /** When it was last told that there is no room; null if there was. Looked at by {@link #runner} only, as is all below. */
-    private Long toldOfNoRoomNanos;
+    /** When a full disk was last logged, or null. Only {@link #runner} writes this and the fields below. */
+    private Long fullDiskLoggedNanos;
 
     private long attemptSinceNanos;
 
-    /** Last entry that was durable when the run ended whose files are repaired; 0 if they were damaged before one began. */
+    /** The last durable entry when corruption was found, or 0 if it was found at startup. */
     private long lastIndex;
 
-    /** Null without an HTTP port, as is the next. */
-    private Network httpNetwork;
-
+    /** Null without an HTTP port. */
     private HttpPort http;
 
-    /** Opened and closed by {@link #runner} only. */
-    private volatile ReplicaHost run;
+    private volatile ReplicaHost host;
 
     private TenureNode(Settings settings, ProcessResources process, boolean ownsProcess) {
         this.settings = settings;
@@ -89,7 +85,7 @@ public final class TenureNode implements NodeProcess {
      * node serves, because that takes as long as peers or operators do.
      *
      * @throws SettingsException if a port is taken; the message names it
-     * @throws io.tenure.storage.format.StorageException if the folder can't be used; the message says what to do
+     * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
      */
     public static TenureNode start(Settings settings) {
         return start(new TenureNode(
@@ -112,32 +108,31 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    /** Before the folder is read, which takes a while with much data: who probes meanwhile must not find the node dead. */
+    /** Reading the data directory can take long, and a liveness probe must succeed meanwhile. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
-            httpNetwork = HttpPort.openNetwork(task -> new Thread(task, "tenure-http"), process.network());
-            http = new HttpPort(httpNetwork, new Runs(), Listeners.clientLimits(settings, false));
+            http = new HttpPort(process.httpNetwork(), new CurrentHost(), Listeners.clientLimits(settings, false));
             Listeners.openOptional(settings, "http.port", bind, settings.http().optional(), http::open);
         });
     }
 
-    /** Whichever run there is, as the HTTP port sees it. */
-    private final class Runs implements Observed {
+    /** The HTTP port outlives each host, and sees the current one through this. */
+    private final class CurrentHost implements NodeView {
         private final NodeMetrics metrics =
                 new NodeMetrics(settings, clock, fsyncTimes, process.network().traffic());
 
         private Optional<ReplicaHost.Open> open() {
-            return Optional.ofNullable(run).flatMap(ReplicaHost::serving);
+            return Optional.ofNullable(host).flatMap(ReplicaHost::serving);
         }
 
         @Override
-        public Optional<Serving> serving() {
+        public Optional<ReplicaBridge> serving() {
             return open().map(ReplicaHost.Open::serving);
         }
 
         @Override
         public boolean isRepairing() {
-            return Optional.ofNullable(run).filter(ReplicaHost::isRepairing).isPresent();
+            return Optional.ofNullable(host).filter(ReplicaHost::isRepairing).isPresent();
         }
 
         @Override
@@ -146,34 +141,32 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    /** Has the next run; first a repair or room for it if that is needed, which goes on after this has returned. */
+    /** Opens the replica. A repair, or waiting for disk space, continues after this has returned. */
     private void begin() {
         try {
             next().open();
-            toldOfNoRoomNanos = null;
+            fullDiskLoggedNanos = null;
         } catch (CorruptionException e) {
             repair(e);
         } catch (StorageException e) {
-            awaitRoom(e, this::begin);
+            retryIfDiskFull(e, this::begin);
         }
     }
 
-    /** The run that comes now. */
     private ReplicaHost next() {
         attemptSinceNanos = clock.nanoTime();
-        run = new ReplicaHost(settings, process, fsyncTimes, this::fail);
-        return run;
+        host = new ReplicaHost(settings, process, fsyncTimes, this::fail);
+        return host;
     }
 
-    /** Ends the run, and has the files repaired. */
-    private void repair(CorruptionException damage) {
-        LOGGER.error("{}. This node will try to repair it", damage.getMessage());
-        run.close();
+    private void repair(CorruptionException corruption) {
+        LOGGER.error("{}. This node will try to repair it", corruption.getMessage());
+        host.close();
         if (failure.get() != null) {
-            return; // The disk has failed, too, which is the end.
+            return; // The disk has also failed, so the node stops.
         }
-        damages.add(damage, run.isScrubbed());
-        lastIndex = run.lastIndex();
+        corruptions.add(corruption, host.isScrubbed());
+        lastIndex = host.lastIndex();
         beginRepair();
     }
 
@@ -182,35 +175,35 @@ public final class TenureNode implements NodeProcess {
             next().openForRepair(
                             lastIndex,
                             () -> soon(() -> {
-                                run.close();
+                                host.close();
                                 begin();
                             }));
         } catch (StorageException e) {
-            awaitRoom(e, this::beginRepair);
+            retryIfDiskFull(e, this::beginRepair);
         }
     }
 
-    /** Tries again later if the disk had no room for what is written at a start; everything else is the end. */
-    private void awaitRoom(StorageException refused, Runnable again) {
+    /** Retries later if the disk was full, and rethrows any other failure. */
+    private void retryIfDiskFull(StorageException refused, Runnable again) {
         if (!(refused.getCause() instanceof DiskFullException)) {
             throw refused;
         }
-        run.close();
+        host.close();
         long now = clock.nanoTime();
-        if (toldOfNoRoomNanos == null || now - toldOfNoRoomNanos >= TELL_AGAIN_NANOS) {
+        if (fullDiskLoggedNanos == null || now - fullDiskLoggedNanos >= LOG_AGAIN_NANOS) {
             LOGGER.warn(
                     "node {} will start as soon as its disk has free space: {}",
                     settings.nodeId(),
                     refused.getMessage());
-            toldOfNoRoomNanos = now;
+            fullDiskLoggedNanos = now;
         }
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(now - attemptSinceNanos);
         CompletableFuture.delayedExecutor(
-                        Math.max(ROOM_PAUSE_MILLIS_MIN, ROOM_PAUSE_SHARE * tookMillis), TimeUnit.MILLISECONDS)
+                        Math.max(RETRY_PAUSE_MILLIS_MIN, RETRY_PAUSE_SHARE * tookMillis), TimeUnit.MILLISECONDS)
                 .execute(() -> soon(again));
     }
 
-    /** Has the runner do that; what goes wrong ends the node. */
+    /** Runs a task on the runner. If it fails, the node stops. */
     private void soon(Runnable task) {
         runner.execute(() -> {
             try {
@@ -223,13 +216,10 @@ public final class TenureNode implements NodeProcess {
         });
     }
 
-    /**
-     * Something that a stage can't go on with: damage that may be repaired; or a broken invariant or disk, at which the node
-     * stops. What the failed stage had not finished is never acknowledged.
-     */
+    /** Corruption is repaired, and any other failure stops the node. Work that the failed stage left is never acknowledged. */
     private void fail(Throwable cause) {
-        if (cause instanceof CorruptionException damage) {
-            soon(() -> repair(damage));
+        if (cause instanceof CorruptionException corruption) {
+            soon(() -> repair(corruption));
         } else {
             end(cause);
         }
@@ -241,30 +231,25 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    /** Where clients connect; nobody listens there while files are repaired. */
+    /** The port for clients, which is closed while files are repaired. */
     public int clientPort() {
-        return run.clientPort();
+        return host.clientPort();
     }
 
-    /**
-     * Waits until the node is closed, or can't go on.
-     *
-     * @return why it can't go on, or null if it was closed
-     */
     @Override
     public Throwable awaitStop() throws InterruptedException {
         stopped.await();
         return failure.get();
     }
 
-    /** Stops taking requests, finishes the writes under way, and closes the journal. */
+    /** Stops accepting requests, finishes the writes in flight, and closes the journal. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
         try {
-            CompletableFuture.runAsync(this::endRun, runner).join();
+            CompletableFuture.runAsync(this::closeHost, runner).join();
         } finally {
             runner.shutdown();
             if (ownsProcess) {
@@ -274,13 +259,12 @@ public final class TenureNode implements NodeProcess {
         }
     }
 
-    private void endRun() {
-        if (run != null) {
-            run.close();
+    private void closeHost() {
+        if (host != null) {
+            host.close();
         }
         if (http != null) {
             http.close();
-            httpNetwork.close();
         }
     }
 }

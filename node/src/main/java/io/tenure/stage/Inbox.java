@@ -7,22 +7,22 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 /** A bounded queue that wakes its single consumer. It may have many producers, and no call blocks. */
 public final class Inbox<T> {
     private final ManyToOneConcurrentArrayQueue<T> ring;
-    private final Wakeable doorbell;
+    private final Wakeable consumer;
     private final Wakeable room;
     private volatile boolean full;
 
     /** Creates a queue whose producers never wait for free slots. */
-    public Inbox(int capacity, Wakeable doorbell) {
-        this(capacity, doorbell, () -> {});
+    public Inbox(int capacity, Wakeable consumer) {
+        this(capacity, consumer, () -> {});
     }
 
     /**
      * Creates a queue of {@code capacity} slots, rounded up to a power of two. Each offer wakes the consumer.
      * {@code room} is woken when slots become free after the producer has found none.
      */
-    public Inbox(int capacity, Wakeable doorbell, Wakeable room) {
+    public Inbox(int capacity, Wakeable consumer, Wakeable room) {
         this.ring = new ManyToOneConcurrentArrayQueue<>(capacity);
-        this.doorbell = doorbell;
+        this.consumer = consumer;
         this.room = room;
     }
 
@@ -31,7 +31,7 @@ public final class Inbox<T> {
         if (!ring.offer(item)) {
             return false;
         }
-        doorbell.wake();
+        consumer.wake();
         return true;
     }
 

@@ -32,7 +32,7 @@ public final class StageThread implements Wakeable {
 
     @Override
     public void wake() {
-        if (wakeupFlag.call()) {
+        if (wakeupFlag.set()) {
             permits.release();
         }
     }
@@ -62,7 +62,7 @@ public final class StageThread implements Wakeable {
                     awaitWakeup();
                 }
                 // Before the check of closing; otherwise the wake-up from close() could be mistaken for a handled one.
-                wakeupFlag.answer();
+                wakeupFlag.clear();
             }
             stage.onClose();
         } catch (InterruptedException | RuntimeException | Error e) {

@@ -8,7 +8,7 @@ public final class WakeupFlag {
     private final AtomicBoolean called = new AtomicBoolean();
 
     /** Sets the flag after work was queued, and returns whether the consumer must be woken. Any thread. */
-    public boolean call() {
+    public boolean set() {
         // Queues publish items with a release store only. Without the fence, this could still see the flag set, while
         // the consumer, which has just cleared it, does not see the item yet.
         VarHandle.fullFence();
@@ -17,7 +17,7 @@ public final class WakeupFlag {
     }
 
     /** Clears the flag before the consumer looks for work, so that later items wake it again. */
-    public void answer() {
+    public void clear() {
         called.set(false);
     }
 }

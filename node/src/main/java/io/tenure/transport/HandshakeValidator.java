@@ -22,7 +22,7 @@ public final class HandshakeValidator {
      *
      * @param revisionBefore {@code KnownPeers.revision()} when it came
      */
-    public HelloReply judgePeer(Hello hello, Membership membership, int revisionBefore) {
+    public HelloReply validatePeer(Hello hello, Membership membership, int revisionBefore) {
         String wrong = wrongWithPeer(hello, membership, revisionBefore);
         return (wrong == null ? accept() : refuse(wrong))
                 .addAllMembers(membership.members())
@@ -32,7 +32,7 @@ public final class HandshakeValidator {
     }
 
     /** The answer to one who came to the clients' port. */
-    public HelloReply judgeClient(Hello hello, int keyBytesMax, int valueBytesMax, String objection) {
+    public HelloReply validateClient(Hello hello, int keyBytesMax, int valueBytesMax, String objection) {
         String wrong = wrongWithClient(hello, objection);
         return (wrong == null ? accept() : refuse(wrong))
                 .setKeyBytesMax(keyBytesMax)

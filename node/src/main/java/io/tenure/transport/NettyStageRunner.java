@@ -79,7 +79,7 @@ public final class NettyStageRunner implements Wakeable {
 
     @Override
     public void wake() {
-        if (wakeupFlag.call() && running) {
+        if (wakeupFlag.set() && running) {
             loop.execute(turn);
         }
     }
@@ -89,7 +89,7 @@ public final class NettyStageRunner implements Wakeable {
             return;
         }
         // Before the work, so that anything queued from now on wakes the stage again.
-        wakeupFlag.answer();
+        wakeupFlag.clear();
         try {
             if (stage.doWork() > 0) {
                 goOn();
@@ -105,7 +105,7 @@ public final class NettyStageRunner implements Wakeable {
     private void goOn() {
         if (++turnsInARow < TURNS_IN_A_ROW_MAX) {
             wake();
-        } else if (wakeupFlag.call()) {
+        } else if (wakeupFlag.set()) {
             turnsInARow = 0;
             // Unlike a task, a timer runs only after the sockets were looked at.
             var unused = loop.schedule(turn, 0, TimeUnit.NANOSECONDS);

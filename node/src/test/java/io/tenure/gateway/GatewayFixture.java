@@ -4,7 +4,7 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.NodeStatus;
-import io.tenure.model.PlacementBoard;
+import io.tenure.model.PlacementState;
 import io.tenure.model.Published;
 import io.tenure.model.Query;
 import io.tenure.model.Reply;
@@ -60,7 +60,7 @@ public final class GatewayFixture {
     public final ClientGateway gateway;
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
-    final PlacementBoard board = published.placement;
+    final PlacementState board = published.placement;
     RequestGate gate = RequestGate.OPEN;
     int coreWakeups;
     public long lastTicket;

@@ -16,7 +16,7 @@ import io.tenure.kv.store.Applier;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
-import io.tenure.model.PlacementBoard;
+import io.tenure.model.PlacementState;
 import io.tenure.model.Published;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
@@ -345,7 +345,7 @@ final class RaftAgentTest {
                 new ClientQueues(clients, () -> {}, transfer -> false, replies, null, new Inbox<>(16, () -> {}));
         RaftQueues queues = new RaftQueues(peers, new Notes(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
-        LeaderPlacement placement = new LeaderPlacement(settings, new PlacementBoard());
+        LeaderPlacement placement = new LeaderPlacement(settings, new PlacementState());
         return new RaftAgent(
                 raft,
                 new RaftAgent.State(store, new SessionTable(16, 16), snapshots, new Published()),

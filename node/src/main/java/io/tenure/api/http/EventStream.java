@@ -36,7 +36,7 @@ final class EventStream {
 
     private static final int RETRY_MILLIS = 1000;
 
-    private final Observed observed;
+    private final NodeView observed;
     private final Health health;
     private final Client client;
     private final KeySpan span;
@@ -50,7 +50,7 @@ final class EventStream {
     /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
     private long pageBytes;
 
-    private EventStream(Observed observed, Health health, Client client, KeySpan span) {
+    private EventStream(NodeView observed, Health health, Client client, KeySpan span) {
         this.observed = observed;
         this.health = health;
         this.client = client;
@@ -59,7 +59,7 @@ final class EventStream {
     }
 
     /** Completes with null once the stream has begun; the connection belongs to the stream from then on. */
-    static CompletableFuture<Response> open(Observed observed, Health health, Request request, Client client) {
+    static CompletableFuture<Response> open(NodeView observed, Health health, Request request, Client client) {
         request.allow("key", "prefix", "start", "end", "after", "list");
         KeySpan span = request.span();
         Optional<Long> index = firstIndex(request);
@@ -114,7 +114,7 @@ final class EventStream {
         if (client.memory().isClosed()) {
             return;
         }
-        Optional<Serving> node = observed.serving();
+        Optional<ReplicaBridge> node = observed.serving();
         if (node.isEmpty()) {
             sendTrouble(health.notServing());
             return;

@@ -23,16 +23,16 @@ final class Health {
 
     private static final String PASSED = "";
 
-    private final Observed observed;
+    private final NodeView observed;
     private final EventLoop loop;
 
-    Health(Observed observed, EventLoop loop) {
+    Health(NodeView observed, EventLoop loop) {
         this.observed = observed;
         this.loop = loop;
     }
 
     CompletableFuture<Response> live(Request request) {
-        Optional<Serving> node = observed.serving();
+        Optional<ReplicaBridge> node = observed.serving();
         return run(
                 request,
                 Map.of(
@@ -85,7 +85,7 @@ final class Health {
                 : "the node is starting or stopping; see its log";
     }
 
-    private CompletableFuture<String> ofServing(Function<Serving, CompletableFuture<String>> check) {
+    private CompletableFuture<String> ofServing(Function<ReplicaBridge, CompletableFuture<String>> check) {
         return observed.serving().map(check).orElseGet(() -> CompletableFuture.completedFuture(notServing()));
     }
 

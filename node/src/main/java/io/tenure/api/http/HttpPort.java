@@ -29,9 +29,9 @@ public final class HttpPort {
     private static final int IDLE_SECONDS_MAX = 90;
 
     private final Network network;
-    private final Observed observed;
+    private final NodeView observed;
     private final ClientServerLimits limits;
-    private final RateLimitedLog sparseLog;
+    private final RateLimitedLog log;
     private Listener listener;
 
     /**
@@ -40,11 +40,11 @@ public final class HttpPort {
      * @param network its own, from {@link #openNetwork}
      * @param limits beyond their connections, only monitoring requests are served
      */
-    public HttpPort(Network network, Observed observed, ClientServerLimits limits) {
+    public HttpPort(Network network, NodeView observed, ClientServerLimits limits) {
         this.network = network;
         this.observed = observed;
         this.limits = limits;
-        sparseLog = new RateLimitedLog(LOGGER, network.clock());
+        log = new RateLimitedLog(LOGGER, network.clock());
     }
 
     /**
@@ -68,7 +68,7 @@ public final class HttpPort {
                 new Routes(observed, network, host != null && host.isLoopbackAddress()),
                 new Quotas(network),
                 new ConnectionLimit(network, limits.connectionsMax()),
-                sparseLog,
+                log,
                 limits.valueBytesMax());
         int openMax = limits.connectionsMax() + SPARE_CONNECTIONS;
         listener = Listener.open(network, bind, "HTTP", openMax, channel -> {

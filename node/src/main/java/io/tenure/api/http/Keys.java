@@ -39,7 +39,7 @@ final class Keys {
 
     private Keys() {}
 
-    static CompletableFuture<Response> get(Serving node, Request request, ByteString key, NodeCalls calls) {
+    static CompletableFuture<Response> get(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
         request.allow("raw");
         boolean isRaw = request.flag("raw");
         Preconditions preconditions = new Preconditions(request);
@@ -66,7 +66,7 @@ final class Keys {
                 revision);
     }
 
-    static CompletableFuture<Response> put(Serving node, Request request, ByteString key, NodeCalls calls) {
+    static CompletableFuture<Response> put(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
         request.allow("ttlMillis");
         checkBodyIsValue(request);
         ByteString value = request.body();
@@ -97,7 +97,7 @@ final class Keys {
         }
     }
 
-    static CompletableFuture<Response> delete(Serving node, Request request, ByteString key, NodeCalls calls) {
+    static CompletableFuture<Response> delete(ReplicaBridge node, Request request, ByteString key, NodeCalls calls) {
         request.allow();
         KeyStep step = KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key).build();
         return transact(node, new Preconditions(request).alternatives(key), step, calls, evaluated -> {
@@ -112,7 +112,7 @@ final class Keys {
     }
 
     private static CompletableFuture<Response> transact(
-            Serving node,
+            ReplicaBridge node,
             List<List<KeyCondition>> alternatives,
             KeyStep step,
             NodeCalls calls,
@@ -164,7 +164,7 @@ final class Keys {
         return revision > 0 ? response.with("etag", "\"" + revision + "\"") : response;
     }
 
-    static CompletableFuture<Response> scan(Serving node, Request request, NodeCalls calls) {
+    static CompletableFuture<Response> scan(ReplicaBridge node, Request request, NodeCalls calls) {
         request.allow("prefix", "start", "end", "limit", "reverse", "keysOnly");
         ScanRequest scan = ScanRequest.newBuilder()
                 .setSpan(request.span())

@@ -47,7 +47,7 @@ final class NodeCalls {
     }
 
     /** Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it does. */
-    CompletableFuture<Result> read(Serving node, Function<Forwarder, CompletableFuture<Result>> read) {
+    CompletableFuture<Result> read(ReplicaBridge node, Function<Forwarder, CompletableFuture<Result>> read) {
         return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {
             CompletableFuture<Result> result = node.forward(read).whenComplete((found, thrown) -> guess.release());
             return deliver(result, quotas.results(0).take(0), () -> node.forward(read));
@@ -55,7 +55,7 @@ final class NodeCalls {
     }
 
     /** As {@link #read}, for a watch that may wait for changes and must not hold back other reads meanwhile. */
-    CompletableFuture<Result> poll(Serving node, Function<Forwarder, CompletableFuture<Result>> poll) {
+    CompletableFuture<Result> poll(ReplicaBridge node, Function<Forwarder, CompletableFuture<Result>> poll) {
         return deliver(node.forward(poll), quotas.results(0).take(0), () -> node.forward(poll));
     }
 
@@ -79,7 +79,8 @@ final class NodeCalls {
     }
 
     /** Runs a write of so many bytes, once. If the key of a failed condition does not fit, the result comes without it. */
-    CompletableFuture<Result> write(Serving node, long bytes, Function<Forwarder, CompletableFuture<Result>> write) {
+    CompletableFuture<Result> write(
+            ReplicaBridge node, long bytes, Function<Forwarder, CompletableFuture<Result>> write) {
         long allBytes = CALL_BYTES + bytes;
         return memory.reserve(quotas.writes(allBytes), allBytes)
                 .thenCompose(reserved -> receive(node.forward(write)

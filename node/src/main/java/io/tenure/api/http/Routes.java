@@ -27,12 +27,12 @@ final class Routes {
     private static final List<String> KEY_METHODS = List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
     private static final Set<String> OTHER_KNOWN_METHODS = Set.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
 
-    private final Observed observed;
+    private final NodeView observed;
     private final Network network;
     private final boolean isOnLoopback;
     private final Health health;
 
-    Routes(Observed observed, Network network, boolean isOnLoopback) {
+    Routes(NodeView observed, Network network, boolean isOnLoopback) {
         this.observed = observed;
         this.network = network;
         this.isOnLoopback = isOnLoopback;
@@ -107,7 +107,7 @@ final class Routes {
     }
 
     private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {
-        Serving node = servingKeys(request);
+        ReplicaBridge node = servingKeys(request);
         String tooLong = Limits.tooLong("key", key.size(), Limits.KEY_BYTES_MAX);
         if (tooLong != null) {
             throw HttpException.badRequest(tooLong);
@@ -139,13 +139,13 @@ final class Routes {
         }
     }
 
-    private Serving serving() {
+    private ReplicaBridge serving() {
         return observed.serving()
                 .orElseThrow(() ->
                         HttpException.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not done: " + health.notServing()));
     }
 
-    private Serving servingKeys(Request request) {
+    private ReplicaBridge servingKeys(Request request) {
         checkHost(request);
         return serving();
     }

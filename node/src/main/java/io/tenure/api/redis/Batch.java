@@ -5,7 +5,7 @@ import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
-import io.tenure.api.redis.command.Size;
+import io.tenure.api.redis.command.TransactionSize;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
@@ -33,7 +33,7 @@ final class Batch {
     private final List<Plan> plans = new ArrayList<>(1);
     private final List<KeyStep> steps = new ArrayList<>(1);
     private List<KeyCondition> conditions = List.of();
-    private Size size = Size.NONE;
+    private TransactionSize size = TransactionSize.NONE;
     private int plansWithData;
     private boolean writes;
     private boolean needsTime;
@@ -44,7 +44,7 @@ final class Batch {
 
     /** False if it is for the next batch. The first is always taken. */
     boolean add(Plan plan) {
-        Size with = size.plus(Size.of(plan));
+        TransactionSize with = size.plus(TransactionSize.of(plan));
         boolean mayShare = conditions.isEmpty() && plan.conditions().isEmpty();
         boolean fits = with.fits(session.port().valueBytesMax()) && mayShare;
         if (plans.size() == PLANS_MAX || (plan.needsData() && plansWithData > 0 && !fits)) {
@@ -131,7 +131,7 @@ final class Batch {
         for (Plan plan : plans) {
             Batch half = halves.get(halves.get(0).plansWithData < plansWithData / 2 ? 0 : 1);
             half.append(plan);
-            half.size = half.size.plus(Size.of(plan));
+            half.size = half.size.plus(TransactionSize.of(plan));
         }
         return halves;
     }

@@ -26,7 +26,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private final MemoryBounds bounds;
     private final KeyTable values;
     private KeyTree keys = new KeyTree();
-    private final Deadlines deadlines = new Deadlines();
+    private final ExpiryIndex deadlines = new ExpiryIndex();
     private final EscapeSample escapes = new EscapeSample();
     private final AtomicLong transactionMark = new AtomicLong();
     private volatile long appliedIndex;
@@ -234,7 +234,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /** Which keys expire when. */
-    public Deadlines deadlines() {
+    public ExpiryIndex deadlines() {
         return deadlines;
     }
 
@@ -327,7 +327,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         if (isNew) {
             keys.add(bytes, keyStart, keyEnd);
         }
-        long before = isNew ? Deadlines.NONE : deadlineBefore;
+        long before = isNew ? ExpiryIndex.NONE : deadlineBefore;
         if (before != deadlineMillis) {
             deadlines.move(Arrays.copyOfRange(bytes, keyStart, keyEnd), before, deadlineMillis);
         }
@@ -340,8 +340,8 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
         values.delete(keyHash, key);
         keys.remove(key);
-        if (KeyValue.deadlineMillis(found) != Deadlines.NONE) {
-            deadlines.move(key, KeyValue.deadlineMillis(found), Deadlines.NONE);
+        if (KeyValue.deadlineMillis(found) != ExpiryIndex.NONE) {
+            deadlines.move(key, KeyValue.deadlineMillis(found), ExpiryIndex.NONE);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.tenure.kv.txn;
 
 import com.google.protobuf.ByteString;
-import io.tenure.kv.store.Deadlines;
+import io.tenure.kv.store.ExpiryIndex;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.kv.txn.PendingKeys.Pending;
 import io.tenure.raft.Entry;
@@ -145,13 +145,13 @@ public final class PendingState {
     /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
     public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
         KeyState found = find(key).state();
-        return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == Deadlines.NONE;
+        return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == ExpiryIndex.NONE;
     }
 
     /** Whether the key is there with a deadline that has come. */
     public boolean isOverdue(ByteString key, long nowMillis) {
         KeyState found = find(key.toByteArray()).state();
-        return found != null && found.deadlineMillis != Deadlines.NONE && found.deadlineMillis <= nowMillis;
+        return found != null && found.deadlineMillis != ExpiryIndex.NONE && found.deadlineMillis <= nowMillis;
     }
 
     private void readChanges(long index, Entry entry) {

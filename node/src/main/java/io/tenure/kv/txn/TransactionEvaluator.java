@@ -307,10 +307,10 @@ public final class TransactionEvaluator {
             return draft.after;
         }
         if (!key.equals(foundKey)) {
-            PendingState.Found atTip = pendingState.find(key.toByteArray());
-            restsOnIndex = Math.max(restsOnIndex, atTip.index());
+            PendingState.Found pending = pendingState.find(key.toByteArray());
+            restsOnIndex = Math.max(restsOnIndex, pending.index());
             foundKey = key;
-            found = atTip.state();
+            found = pending.state();
         }
         return found;
     }

@@ -60,7 +60,7 @@ public final class DumpWriter implements NodeListener, Stage {
 
     private final boolean enabled;
     private final Clock clock;
-    private final Wakeable doorbell;
+    private final Wakeable wakeup;
     private final DumpStatements statements;
     private final DumpBudget budget;
     private final ManyToOneRingBuffer ring;
@@ -90,19 +90,13 @@ public final class DumpWriter implements NodeListener, Stage {
      *
      * @param folder the data directory, which must exist by the stage's first turn
      * @param reserveBytes with less free disk space, nothing is written
-     * @param doorbell wakes this stage
+     * @param wakeup wakes this stage
      */
     public DumpWriter(
-            Disk disk,
-            String folder,
-            int nodeId,
-            Settings.Dump dump,
-            long reserveBytes,
-            Clock clock,
-            Wakeable doorbell) {
+            Disk disk, String folder, int nodeId, Settings.Dump dump, long reserveBytes, Clock clock, Wakeable wakeup) {
         this.enabled = dump.enabled();
         this.clock = clock;
-        this.doorbell = doorbell;
+        this.wakeup = wakeup;
         this.statements = new DumpStatements(nodeId);
         this.budget = new DumpBudget(dump.dumpLinesPerSecond(), clock.nanoTime());
         int capacity = enabled ? RING_BYTES : 1024;
@@ -188,9 +182,9 @@ public final class DumpWriter implements NodeListener, Stage {
             return 0;
         }
         writeAtNanos = NEVER;
-        wakeupFlag.answer();
+        wakeupFlag.clear();
         boolean missed = ring.size() > 0 || (reportAtNanos == NEVER && budget.hasLeftOut());
-        return missed && wakeupFlag.call() ? 1 : 0;
+        return missed && wakeupFlag.set() ? 1 : 0;
     }
 
     @Override
@@ -264,15 +258,15 @@ public final class DumpWriter implements NodeListener, Stage {
         buffer.putByte(at + length, (byte) '\n');
         ring.commit(at);
         if (ring.size() >= CROWDED_BYTES) {
-            doorbell.wake();
+            wakeup.wake();
         }
         wake();
         return true;
     }
 
     private void wake() {
-        if (wakeupFlag.call()) {
-            doorbell.wake();
+        if (wakeupFlag.set()) {
+            wakeup.wake();
         }
     }
 

@@ -6,7 +6,7 @@ import io.tenure.config.Settings.Member;
 import io.tenure.config.SettingsPlacement;
 import io.tenure.model.Placement;
 import io.tenure.model.Placement.Outlook;
-import io.tenure.model.PlacementBoard;
+import io.tenure.model.PlacementState;
 import io.tenure.raft.Input;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
@@ -39,7 +39,7 @@ public final class LeaderPlacement {
     private final List<Integer> ids;
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
-    private final PlacementBoard board;
+    private final PlacementState board;
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
     private final LeadershipLog leadership = new LeadershipLog();
@@ -51,7 +51,7 @@ public final class LeaderPlacement {
     /** The one that is to take over, or {@link LeaderChoice#NOBODY}. */
     private int successor = LeaderChoice.NOBODY;
 
-    public LeaderPlacement(Settings settings, PlacementBoard board) {
+    public LeaderPlacement(Settings settings, PlacementState board) {
         this.members = settings.members();
         this.ids = members.stream().map(Member::id).toList();
         SettingsPlacement wanted = settings.placement();

@@ -162,9 +162,9 @@ final class Main implements Callable<Integer> {
     private void run(Settings settings) throws InterruptedException, RanException {
         logFrom(settings.logLevel());
         LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
-        JitWarmup rehearsals = JitWarmup.begin(settings.toParameters());
+        JitWarmup warmup = JitWarmup.begin(settings.toParameters());
         NodeProcess node = start(settings);
-        rehearsals.onStarted();
+        warmup.onStarted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
         Throwable failure = node.awaitStop();
         if (failure != null) {

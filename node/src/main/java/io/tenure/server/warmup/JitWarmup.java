@@ -38,9 +38,9 @@ public final class JitWarmup {
 
     /** Plays the first, on a thread of their own, which ends with the last one. */
     public static JitWarmup begin(Parameters parameters) {
-        JitWarmup rehearsals = new JitWarmup(parameters);
-        rehearsals.stage.execute(rehearsals::play);
-        return rehearsals;
+        JitWarmup warmup = new JitWarmup(parameters);
+        warmup.stage.execute(warmup::play);
+        return warmup;
     }
 
     /** The node has read its folder. The others wait for that, or a long start would see them all over before anything is served. */

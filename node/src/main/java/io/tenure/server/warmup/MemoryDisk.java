@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A disk that lasts as long as its object, for a {@link ServingWarmup}: there is nothing to force. One thread. */
+/** A disk in memory, for {@link ServingWarmup}. Confined to one thread. */
 public final class MemoryDisk implements Disk {
     private static final long USABLE_BYTES = 1L << 40;
 

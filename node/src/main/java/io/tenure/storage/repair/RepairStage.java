@@ -245,12 +245,12 @@ public final class RepairStage implements Stage {
         return needs.get(needs.get(0) instanceof MissingData.Snapshot && needs.size() > 1 && entriesAreDue ? 1 : 0);
     }
 
-    private RepairOutlook outlook() {
-        return new RepairOutlook(need(), repair.lowestSnapshotIndex(), peers);
+    private RepairFeasibility outlook() {
+        return new RepairFeasibility(need(), repair.lowestSnapshotIndex(), peers);
     }
 
     private void stopIfHopeless(long now) {
-        RepairOutlook outlook = outlook();
+        RepairFeasibility outlook = outlook();
         if (!outlook.isHopeless()) {
             hopelessSinceNanos = NEVER;
         } else if (hopelessSinceNanos == NEVER) {

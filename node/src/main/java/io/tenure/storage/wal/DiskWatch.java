@@ -12,10 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Watches whether the log stage's disk is full, that is, has less room left than the reserve. The reserve is for term,
- * votes, leases and what was accepted before. It checks after every batch of writes. Other programs use the disk
- * too, so it also checks while nothing is written: every {@value #LOOK_MILLIS} ms while there is room, every
- * {@value #FULL_LOOK_MILLIS} ms while there is none. Confined to the log stage's thread.
+ * Checks whether the disk is full, which means that its free space is below the reserve for votes, leases and accepted writes. It
+ * checks after every batch of writes. Other programs use the disk too, so it also checks every {@value #LOOK_MILLIS} ms, or every
+ * {@value #FULL_LOOK_MILLIS} ms while the disk is full. Confined to the log stage's thread.
  */
 public final class DiskWatch {
     /** Longest time between two looks at a disk that has room: seldom, as each wakes an idle node. */

@@ -35,7 +35,7 @@ public final class Journal implements AutoCloseable {
     private final LogDirectory folder;
     private final Closeable lock;
     private final MetadataFiles metadataFiles;
-    private final Recovery recovery;
+    private final RecoveredState recovery;
     private final LogFiles log;
     private final SnapshotFiles snapshots;
     private final Backlog backlog;
@@ -89,7 +89,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** What was there when it was opened. The log in it is the core's from then on. */
-    public Recovery recovery() {
+    public RecoveredState recovery() {
         return recovery;
     }
 
@@ -166,7 +166,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Writes both copies of the metadata anew: somebody found one of them rotten. */
-    public void mendMetadata() {
+    public void repairMetadata() {
         noteIfRoom("write metadata", () -> metadataFiles.write(metadata));
     }
 

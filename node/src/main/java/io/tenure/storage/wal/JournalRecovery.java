@@ -67,7 +67,11 @@ final class JournalRecovery {
 
     /** What was opened. */
     record Opened(
-            Metadata metadata, MetadataFiles metadataFiles, LogFiles log, SnapshotFiles snapshots, Recovery recovery) {}
+            Metadata metadata,
+            MetadataFiles metadataFiles,
+            LogFiles log,
+            SnapshotFiles snapshots,
+            RecoveredState recovery) {}
 
     JournalRecovery(
             Disk disk,
@@ -215,8 +219,8 @@ final class JournalRecovery {
         metadata = metadataFiles.write(booted);
     }
 
-    private Recovery recovery() {
-        return new Recovery(
+    private RecoveredState recovery() {
+        return new RecoveredState(
                 metadata.hardState(),
                 commitIndex,
                 log,

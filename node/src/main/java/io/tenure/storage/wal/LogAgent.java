@@ -29,16 +29,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The stage that owns the journal: takes every write that waits, has the journal force them as one group, publishes one
- * number. Then reads for slow followers, then what is due in the background: {@code logs.idx} is forced within
- * {@value #INDEX_FORCE_MILLIS} ms of a write, the commit length noted at most once in {@value #COMMIT_NOTE_MILLIS} ms,
- * both at the end.
+ * The stage that owns the journal. It writes all queued entries with one fsync and publishes their sequence number. It then reads for
+ * slow followers. It syncs {@code logs.idx} within {@value #INDEX_FORCE_MILLIS} ms of a write, records the commit index at most every
+ * {@value #COMMIT_NOTE_MILLIS} ms, and does both at shutdown.
  *
- * <p>The commit index may be published by the core's thread only <em>after</em> the {@link Persist} of the same turn was
- * offered, and is read here <em>before</em> the writes are taken out. So a commit index is never noted that is about an
- * entry which still waits to replace another one.
+ * <p>The core publishes the commit index only <em>after</em> it has queued the {@link Persist} of the same turn, and this stage reads it
+ * <em>before</em> it takes the writes. So a recorded commit index never covers an entry that is about to be replaced.
  *
- * <p>Every failure of the disk leaves {@link #doWork} as {@link JournalFailure}; the node must stop then.
+ * <p>{@link #doWork} throws {@link JournalFailure} on any disk failure, and the node must then stop.
  */
 public final class LogAgent implements Stage {
     /** Longest time a record of {@code logs.idx} stays unforced. */
@@ -150,7 +148,7 @@ public final class LogAgent implements Stage {
             PendingClusterTime time, TimeFile timeFile, HistoryFeed history, Consumer<HistoryFeed.Entries> read) {}
 
     /** Has the metadata written anew in the next turn. Any thread. */
-    public void mendMetadata() {
+    public void repairMetadata() {
         metadataIsBad = true;
     }
 
@@ -193,7 +191,7 @@ public final class LogAgent implements Stage {
     private void repairSmallFiles() {
         if (metadataIsBad) {
             metadataIsBad = false;
-            journal.mendMetadata();
+            journal.repairMetadata();
         }
         if (corruptNotes.get() != null) {
             journal.repairNotes(corruptNotes.getAndSet(null));

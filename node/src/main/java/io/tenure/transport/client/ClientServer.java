@@ -56,7 +56,7 @@ public final class ClientServer {
     private final HandshakeValidator validator;
     private final ClientGateway gateway;
     private final ClientServerLimits limits;
-    private final RateLimitedLog sparseLog;
+    private final RateLimitedLog log;
     private final FrameEncoder encoder = new FrameEncoder();
     private Listener listener;
     private int connections;
@@ -67,7 +67,7 @@ public final class ClientServer {
         this.validator = new HandshakeValidator(self);
         this.gateway = gateway;
         this.limits = limits;
-        this.sparseLog = new RateLimitedLog(LOGGER, network.clock());
+        this.log = new RateLimitedLog(LOGGER, network.clock());
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ClientServer {
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                ClientServer.this::judge,
+                                ClientServer.this::validate,
                                 REQUESTS,
                                 Limits.clientFrameBytesMax(limits.valueBytesMax()),
                                 limits.handshakeMillisMax()),
@@ -118,12 +118,12 @@ public final class ClientServer {
         }
     }
 
-    private HelloReply judge(Hello hello) {
+    private HelloReply validate(Hello hello) {
         String objection = connections <= limits.connectionsMax()
                 ? null
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
-        return validator.judgeClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
+        return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
     }
 
     /** One connection of a client. */
@@ -171,7 +171,7 @@ public final class ClientServer {
                 decoder.announceGets(gateway.readPrefetch());
                 client = gateway.connect(new Caller(Caller.Port.CLIENT, String.valueOf(remoteAddress())), this);
             } else if (event instanceof HandshakeEvent.Refused refused) {
-                sparseLog.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
+                log.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
             }
         }
 
@@ -255,7 +255,7 @@ public final class ClientServer {
             count(); // One read may bring many requests for large values, and all answers come before the flush.
             Channel channel = context.channel();
             if (channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
-                sparseLog.warn("closed client connection {}: the client is not reading its responses", remoteAddress());
+                log.warn("closed client connection {}: the client is not reading its responses", remoteAddress());
                 closeChannel();
             }
         }
@@ -316,7 +316,7 @@ public final class ClientServer {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (cause instanceof FrameException) {
-                sparseLog.warn("closed client connection {}: {}", remoteAddress(), cause.getMessage());
+                log.warn("closed client connection {}: {}", remoteAddress(), cause.getMessage());
             } else {
                 LOGGER.debug("client connection {} failed: {}", remoteAddress(), cause.toString());
             }

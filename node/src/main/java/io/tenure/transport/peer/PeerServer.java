@@ -50,7 +50,7 @@ public final class PeerServer {
     private final PeerCodec codec;
     private final PeerInbox inbox;
     private final IntConsumer connected;
-    private final RateLimitedLog sparseLog;
+    private final RateLimitedLog log;
     private final RateLimitedLog comings;
     private final FrameEncoder encoder = new FrameEncoder();
     private final Map<Integer, Channel> newest = new HashMap<>();
@@ -69,7 +69,7 @@ public final class PeerServer {
         this.codec = new PeerCodec(membership.self().nodeId());
         this.inbox = inbox;
         this.connected = connected;
-        this.sparseLog = new RateLimitedLog(LOGGER, network.clock());
+        this.log = new RateLimitedLog(LOGGER, network.clock());
         this.comings = new RateLimitedLog(LOGGER, network.clock());
         membership.known().onShutOut(peer -> {
             Channel channel = newest.get(peer);
@@ -114,7 +114,7 @@ public final class PeerServer {
                         new AcceptHandshake(
                                 decoder,
                                 hello -> Capabilities.OWN.addTo(
-                                        redis.addTo(validator.judgePeer(hello, membership, revisionBefore))),
+                                        redis.addTo(validator.validatePeer(hello, membership, revisionBefore))),
                                 PeerFrame.parser(),
                                 Limits.PEER_FRAME_BYTES_MAX,
                                 Limits.HANDSHAKE_MILLIS_MAX),
@@ -151,7 +151,7 @@ public final class PeerServer {
                 }
                 connected.accept(from);
             } else if (event instanceof HandshakeEvent.Refused refused) {
-                sparseLog.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());
+                log.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());
             }
         }
 
@@ -163,11 +163,11 @@ public final class PeerServer {
             try {
                 boolean taken = inbox.offer(from, codec.decode(from, frame));
                 if (!taken) {
-                    sparseLog.warn("dropped a message from node {}: it sends faster than this node can process", from);
+                    log.warn("dropped a message from node {}: it sends faster than this node can process", from);
                 }
             } catch (MalformedFrameException e) {
                 refused = true;
-                sparseLog.warn("closed the connection from node {}: {}", from, e.getMessage());
+                log.warn("closed the connection from node {}: {}", from, e.getMessage());
                 close(ctx.channel());
             }
         }
@@ -183,7 +183,7 @@ public final class PeerServer {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             String who = from >= 0 ? "node " + from : "an unknown peer";
             if (cause instanceof FrameException) {
-                sparseLog.warn("closed the connection of {} from {}: {}", who, remote(ctx), cause.getMessage());
+                log.warn("closed the connection of {} from {}: {}", who, remote(ctx), cause.getMessage());
             } else {
                 LOGGER.debug("the connection of {} from {} failed: {}", who, remote(ctx), cause.toString());
             }

@@ -36,7 +36,7 @@ final class BackPressureTest {
     private final Network node = Network.open(Thread::new, System::nanoTime, Runnable::run);
     private final Network http =
             Network.open(Thread::new, System::nanoTime, Runnable::run, new ClientMemory(32 << 20, System::nanoTime));
-    private final Serving serving = new Serving(node, null, null, () -> false, () -> 1);
+    private final ReplicaBridge serving = new ReplicaBridge(node, null, null, () -> false, () -> 1);
     private final Quotas quotas = new Quotas(http);
 
     @AfterEach

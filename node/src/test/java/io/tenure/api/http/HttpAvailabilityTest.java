@@ -32,9 +32,9 @@ final class HttpAvailabilityTest {
     private HttpPort http;
     private int port;
 
-    private static final class Starting implements Observed {
+    private static final class Starting implements NodeView {
         @Override
-        public Optional<Serving> serving() {
+        public Optional<ReplicaBridge> serving() {
             return Optional.empty();
         }
 

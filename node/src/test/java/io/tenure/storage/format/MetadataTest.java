@@ -13,7 +13,7 @@ import io.tenure.raft.HardState;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalFixture;
-import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.RecoveredState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -98,7 +98,7 @@ class MetadataTest {
             lines += String.format("checksum %08x\n", crc.getValue());
             disk.setContent(FOLDER + copy, lines.getBytes(StandardCharsets.UTF_8));
         }
-        Recovery recovery = JournalFixture.open(disk).recovery();
+        RecoveredState recovery = JournalFixture.open(disk).recovery();
         assertThat(recovery.commitIndex()).isEqualTo(1);
         assertThat(recovery.hardState().term()).isEqualTo(4);
         assertThat(recovery.bootCount()).isEqualTo(2);

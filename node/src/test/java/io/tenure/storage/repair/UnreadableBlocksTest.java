@@ -24,7 +24,7 @@ import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalCheck;
 import io.tenure.storage.wal.JournalFailure;
 import io.tenure.storage.wal.JournalFixture;
-import io.tenure.storage.wal.Recovery;
+import io.tenure.storage.wal.RecoveredState;
 import io.tenure.storage.wal.Scrub;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ final class UnreadableBlocksTest {
             try (Journal journal = JournalFixture.open(left)) {
                 assertThat(left.found).as("what was lost is no longer read").isEmpty();
                 boolean isWhole = journal.lastIndex() == LAST;
-                Recovery recovery = journal.recovery();
+                RecoveredState recovery = journal.recovery();
                 assertThat(recovery.hardState().rejoining())
                         .as("block %d", block)
                         .isNotEqualTo(isWhole);

@@ -133,7 +133,7 @@ final class DiskFullTest {
                             "SET key\\s55 value55 1",
                             "SET key\\s56 value56 1");
             journal.close();
-            Recovery recovery = JournalFixture.open(full).recovery();
+            RecoveredState recovery = JournalFixture.open(full).recovery();
             assertThat(recovery.hardState()).isEqualTo(new HardState(2, 0, 2500));
             assertThat(recovery.tagsLostUpTo()).isZero();
             assertThat(JournalCheck.check(full, FOLDER).problems()).isEmpty();

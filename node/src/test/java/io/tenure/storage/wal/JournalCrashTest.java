@@ -225,7 +225,7 @@ final class JournalCrashTest {
         } catch (StorageException e) {
             throw new AssertionError(where + ": " + e.getMessage(), e);
         }
-        Recovery recovery = journal.recovery();
+        RecoveredState recovery = journal.recovery();
         checkLog(known, unforced, found, lost, recovery, where);
         checkState(known, found, recovery, where);
         assertThat(committed.stream().filter(c -> c).count()).as(where).isEqualTo(recovery.commitIndex());
@@ -253,7 +253,12 @@ final class JournalCrashTest {
 
     /** The log is the acknowledged one, or some way from there to what was under way. */
     private static void checkLog(
-            Known known, Unforced unforced, List<Entry> found, List<Boolean> lost, Recovery recovery, String where) {
+            Known known,
+            Unforced unforced,
+            List<Entry> found,
+            List<Boolean> lost,
+            RecoveredState recovery,
+            String where) {
         List<List<Entry>> possible = new ArrayList<>();
         List<Entry> state = new ArrayList<>(known.acknowledged);
         possible.add(List.copyOf(state));
@@ -293,7 +298,7 @@ final class JournalCrashTest {
         }
     }
 
-    private static void checkState(Known known, List<Entry> found, Recovery recovery, String where) {
+    private static void checkState(Known known, List<Entry> found, RecoveredState recovery, String where) {
         List<HardState> possible = new ArrayList<>(List.of(known.hardState));
         known.inFlight.forEach(persist -> {
             if (persist.hardState() != null) {

@@ -83,7 +83,7 @@ final class JournalSnapshotTest {
         assertThat(journal.base()).isEqualTo(EntryId.NONE);
 
         SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
-        Recovery recovery =
+        RecoveredState recovery =
                 open(disk.afterCrash(Unforced.VANISHES, new Random(1)), seen).recovery();
         assertThat(seen.all)
                 .containsExactly(
@@ -349,7 +349,7 @@ final class JournalSnapshotTest {
         for (Unforced unforced : List.of(Unforced.VANISHES, Unforced.SURVIVES)) {
             SnapshotFileTest.Seen seen = new SnapshotFileTest.Seen();
             CrashDisk left = disk.afterCrash(unforced, new Random(1));
-            Recovery recovery = open(left, seen).recovery();
+            RecoveredState recovery = open(left, seen).recovery();
             assertThat(seen.all).endsWith("b=of 30", "31 SET key\\s31 value31 5", "32 SET key\\s32 value32 6");
             assertThat(recovery.log().base()).isEqualTo(last);
             assertThat(recovery.snapshot()).isEqualTo(last);

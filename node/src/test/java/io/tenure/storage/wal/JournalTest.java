@@ -124,7 +124,7 @@ final class JournalTest {
         journal.noteCommit(15);
         journal.close();
 
-        Recovery recovery =
+        RecoveredState recovery =
                 JournalFixture.open(disk, new JournalLimits(1 << 20, 40)).recovery();
         assertThat(recovery.log().firstInWindow()).isEqualTo(16);
         assertThat(recovery.log().lastIndex()).isEqualTo(20);

@@ -226,7 +226,7 @@ final class LogAgentTest {
         agent.onClose();
         assertThat(persisted).containsExactly(1L);
         CrashDisk left = disk.afterCrash(Unforced.VANISHES, new Random(1));
-        Recovery recovery = JournalFixture.open(left).recovery();
+        RecoveredState recovery = JournalFixture.open(left).recovery();
         assertThat(recovery.commitIndex()).isEqualTo(2);
         assertThat(recovery.tagsLostUpTo()).isZero();
     }

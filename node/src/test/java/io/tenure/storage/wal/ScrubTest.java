@@ -197,7 +197,7 @@ final class ScrubTest {
         try (Scrub scrub = scrub()) {
             assertThat(pass(scrub)).isOne();
             assertThat(badMetadata).hasSize(1);
-            journal.mendMetadata();
+            journal.repairMetadata();
             assertThat(pass(scrub)).isGreaterThan(20);
             assertThat(badMetadata).hasSize(1);
         }

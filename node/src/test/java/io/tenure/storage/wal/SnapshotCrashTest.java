@@ -219,7 +219,7 @@ final class SnapshotCrashTest {
         } catch (StorageException e) {
             throw new AssertionError(where + ": " + e.getMessage(), e);
         }
-        Recovery recovery = journal.recovery();
+        RecoveredState recovery = journal.recovery();
         long base = recovery.log().base().index();
         checkState(known, recovery, where);
 
@@ -244,7 +244,7 @@ final class SnapshotCrashTest {
         assertThat(JournalCheck.check(left, FOLDER).problems()).as(where).isEmpty();
     }
 
-    private static void checkState(Known known, Recovery recovery, String where) {
+    private static void checkState(Known known, RecoveredState recovery, String where) {
         EntryId snapshot = recovery.snapshot();
         List<EntryId> snapshots = new ArrayList<>(List.of(known.snapshot));
         if (known.adopting != null) {
@@ -301,7 +301,7 @@ final class SnapshotCrashTest {
         return lines.toString();
     }
 
-    private static List<String> expectedToBeSeen(Recovery recovery, long base, List<Entry> found) {
+    private static List<String> expectedToBeSeen(RecoveredState recovery, long base, List<Entry> found) {
         List<String> expected = new ArrayList<>();
         EntryId snapshot = recovery.snapshot();
         if (!snapshot.equals(EntryId.NONE)) {

@@ -44,10 +44,10 @@ final class Deletion {
 
     private TransactionRequest firstPart(List<ByteString> keys) {
         TransactionRequest.Builder part = TransactionRequest.newBuilder();
-        Size size = Size.NONE;
+        TransactionSize size = TransactionSize.NONE;
         for (ByteString key : keys) {
             KeyStep next = Steps.of(StepKind.DELETE, key).build();
-            size = size.plus(Size.of(Plan.of(List.of(next), null)));
+            size = size.plus(TransactionSize.of(Plan.of(List.of(next), null)));
             if (part.getStepsCount() > 0 && !size.fits(session.port().valueBytesMax())) {
                 break;
             }

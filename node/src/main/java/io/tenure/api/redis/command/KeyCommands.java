@@ -68,7 +68,7 @@ final class KeyCommands {
                 results -> Reply.of(IntStream.range(0, steps.size())
                         .filter(place -> results.step(place).getChanged())
                         .count()));
-        return Size.of(whole).fits(session.port().valueBytesMax()) ? whole : deleteInParts(session, keys);
+        return TransactionSize.of(whole).fits(session.port().valueBytesMax()) ? whole : deleteInParts(session, keys);
     }
 
     private static Task.Job deleteInParts(Session session, List<ByteString> keys) {

@@ -11,7 +11,7 @@ import java.util.List;
  * @param lowestSnapshotIndex the index that a snapshot must reach to help
  * @param peers all other members
  */
-record RepairOutlook(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers) {
+record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers) {
     /** Whether waiting is in vain. */
     boolean isHopeless() {
         int fit = 0;

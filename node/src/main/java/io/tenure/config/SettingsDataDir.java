@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.util.regex.Pattern;
 
 /** Reads {@code dataDir}. It refuses unexpanded shell syntax, such as {@code ~}, unless that very path exists. */
-final class SettingsFolder {
+final class SettingsDataDir {
     private static final Pattern FOLDER = Pattern.compile("[^\\p{Cntrl}]*[^\\p{Cntrl}\\s][^\\p{Cntrl}]*");
     private static final String ALLOWED = "the path of a directory";
 
@@ -13,7 +13,7 @@ final class SettingsFolder {
     private static final Pattern VARIABLE = Pattern.compile("\\$[A-Za-z_{(].*|%[A-Za-z_]+%.*");
     private static final Pattern CURLY_QUOTE = Pattern.compile("[\u2018-\u201F\u00AB\u00BB]");
 
-    private SettingsFolder() {}
+    private SettingsDataDir() {}
 
     /** The path as the file has it; null if there is none. */
     static String read(SettingsSection top) {

@@ -5,13 +5,13 @@ import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 
 /** How much of a transaction's limits some plans use. {@code bytes} is their size on the wire. */
-public record Size(int steps, int conditions, long bytes) {
-    public static final Size NONE = new Size(0, 0, 0);
+public record TransactionSize(int steps, int conditions, long bytes) {
+    public static final TransactionSize NONE = new TransactionSize(0, 0, 0);
 
     /** Tag and length of a step or a condition in a transaction. */
     private static final int FRAMING_BYTES = 5;
 
-    public static Size of(Plan plan) {
+    public static TransactionSize of(Plan plan) {
         int conditions = plan.conditions().size();
         long bytes = 0;
         for (KeyCondition condition : plan.conditions()) {
@@ -21,11 +21,11 @@ public record Size(int steps, int conditions, long bytes) {
             conditions += step.getConditionsCount();
             bytes += step.getSerializedSize() + FRAMING_BYTES;
         }
-        return new Size(plan.steps().size(), conditions, bytes);
+        return new TransactionSize(plan.steps().size(), conditions, bytes);
     }
 
-    public Size plus(Size other) {
-        return new Size(steps + other.steps, conditions + other.conditions, bytes + other.bytes);
+    public TransactionSize plus(TransactionSize other) {
+        return new TransactionSize(steps + other.steps, conditions + other.conditions, bytes + other.bytes);
     }
 
     public boolean fits(int bytesMax) {

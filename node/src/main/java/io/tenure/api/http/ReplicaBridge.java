@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Lets the HTTP thread call into a running node. Futures complete on the network thread, unless it hangs. */
-public final class Serving {
+public final class ReplicaBridge {
     private final Network network;
     private final ClientGateway gateway;
     private final Forwarder forwarder;
@@ -32,7 +32,7 @@ public final class Serving {
             .setGet(GetRequest.newBuilder().setMode(ReadMode.FOLLOWER).setAnyBytes(true))));
 
     /** {@code isRejoining} and {@code switchIndex}, the format upgrade's index, may be called on any thread. */
-    public Serving(
+    public ReplicaBridge(
             Network network,
             ClientGateway gateway,
             Forwarder forwarder,

@@ -19,7 +19,7 @@ import java.util.List;
  * @param incarnation the random ID of the data directory, never 0
  * @param peers each peer's last known data directory and boot
  */
-public record Recovery(
+public record RecoveredState(
         HardState hardState,
         long commitIndex,
         RaftLog log,

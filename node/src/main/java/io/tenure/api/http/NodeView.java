@@ -3,9 +3,9 @@ package io.tenure.api.http;
 import java.util.Optional;
 
 /** The node that an {@link HttpPort} serves and reports on. Any thread may call it. */
-public interface Observed {
+public interface NodeView {
     /** The way into the node; empty while it starts or repairs its files. */
-    Optional<Serving> serving();
+    Optional<ReplicaBridge> serving();
 
     boolean isRepairing();
 

@@ -9,7 +9,7 @@ import java.util.List;
  * An index of the applied keys that have a TTL, earliest expiry first. The leader must still check each expiry time
  * against its pending entries. The thread that writes the store updates it; any thread may read it.
  */
-public final class Deadlines {
+public final class ExpiryIndex {
     /** What {@link #firstMillis} is if no key has a deadline. */
     public static final long NONE = 0;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param clients from the network thread: where this leader's clients are
  * @param placement from the Raft agent; null while this node is not the leader
  */
-public record PlacementBoard(AtomicReference<List<ClientGroup>> clients, AtomicReference<Placement> placement) {
-    public PlacementBoard() {
+public record PlacementState(AtomicReference<List<ClientGroup>> clients, AtomicReference<Placement> placement) {
+    public PlacementState() {
         this(new AtomicReference<>(List.of()), new AtomicReference<>());
     }
 }
