@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Freshness;
+import io.tenure.raft.FreshnessOf;
 import io.tenure.raft.Input;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Outcome;
@@ -52,7 +53,7 @@ public final class GatewayFixture {
     private final Published published = new Published();
     public final AtomicReference<Lease> lease = published.lease;
     final AtomicReference<Freshness> freshness = published.freshness;
-    final AtomicReference<NodeStatus> status = published.status;
+    public final AtomicReference<NodeStatus> status = published.status;
     public final Deque<Long> tickets = new ArrayDeque<>();
     public final List<String> received = new ArrayList<>();
     final ClientRing ring;
@@ -144,6 +145,11 @@ public final class GatewayFixture {
     public void follow(long term, int leader) {
         status.set(new NodeStatus(
                 Role.FOLLOWER, term, leader, false, 0, 20, 15, DiskSpace.UNKNOWN, MemoryUse.UNKNOWN, null));
+    }
+
+    /** A leader has just confirmed that the applied index is current. */
+    public void confirmFreshness() {
+        freshness.set(FreshnessOf.confirmed(nowNanos, 10));
     }
 
     public void lease() {
