@@ -230,8 +230,13 @@ final class LayersTest {
     @Test
     void librariesStayInTheirPackages() {
         onlyThese(in("transport..", "api.."), resideInAPackage("io.netty.."));
+        onlyThese(in("config"), resideInAPackage("org.snakeyaml.."));
+        onlyThese(in("server.cli", "server.demo"), resideInAPackage("picocli.."));
+        onlyThese(
+                not(in("raft..", "stage", "model", "cluster", "storage.entry", "kv.txn", "kv.watch")),
+                resideInAPackage("org.slf4j.."));
         onlyThese(in("storage.entry"), resideInAPackage("net.openhft.."));
-        onlyThese(in("storage.disk", "config", "server.cli", "server.demo"), FILES);
+        onlyThese(in("storage.disk", "config", "server.demo"), FILES);
         onlyThese(not(in("raft..", "stage", "model", "storage..")), in("protocol.."));
     }
 
@@ -239,7 +244,10 @@ final class LayersTest {
     @Test
     void onlyTheRedisAndHttpPortsUseTheRequestLogicOfTheSdk() {
         onlyThese(in("api..", "server.demo"), in("client..", "cli.."));
-        check(noClasses().that(NODE).should().dependOnClassesThat(in("client", "client.recipes", "cli..")));
+        check(noClasses()
+                .that(NODE)
+                .should()
+                .dependOnClassesThat(in("client..", "cli..").and(not(in("client.logic", "client.driver")))));
     }
 
     @Test

@@ -73,7 +73,8 @@ final class ClientLoop implements RequestDriver.Owner {
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
-        driver = new RequestDriver(logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers);
+        driver = new RequestDriver(
+                logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers, new HostNames()::lookUp);
         thread.join(this);
     }
 

@@ -268,6 +268,7 @@ public final class TenureClient implements AutoCloseable {
         RangeDeletion deletion = new RangeDeletion(
                 Objects.requireNonNull(range, "range is null").wire,
                 Call.Read.onTheWire(options.linearizableReadMode()),
+                RangeDeletion.Guard.WHOLE_BATCH,
                 Limits.KEY_BYTES_MAX);
         for (ClientRequest request = deletion.next(); request != null; request = deletion.next()) {
             if (request.hasScan()) {

@@ -11,7 +11,7 @@ public record Caller(Port port, String address) {
         CLIENT,
         REDIS,
         HTTP,
-        /** This node's forwarder, on behalf of its Redis and HTTP clients. */
+        /** This node's forwarder, with a request that has passed the gate with its original caller. */
         FORWARDER
     }
 }

@@ -8,6 +8,7 @@ import io.tenure.model.CommitTimes;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.model.WritesDone;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -162,7 +163,9 @@ public final class ClientGateway implements Stage {
     /** A request came in. An answer given on the spot leaves at {@link #onReadComplete}. */
     public void onRequest(Client client, ClientRequest request) {
         long id = request.getId();
-        if (client.closed || refuse(client, id, admit(client.caller, requests.read(request)))) {
+        if (client.closed
+                || refuse(client, id, requests.read(request))
+                || refuse(client, id, admit(client.caller, visitor -> visitor.visit(request)))) {
             return;
         }
         switch (request.getOperationCase()) {
@@ -180,14 +183,16 @@ public final class ClientGateway implements Stage {
 
     /** As {@link #onRequest(Client, ClientRequest)}, for a plain write, as most of them are. */
     public void onRequest(Client client, SetFrame set) {
-        if (!client.closed && !refuse(client, set.id(), admit(client.caller, requests.read(set)))) {
+        if (!client.closed
+                && !refuse(client, set.id(), requests.read(set))
+                && !refuse(client, set.id(), admit(client.caller, requests.write()))) {
             onWrite(client, set.id(), requests.write());
         }
     }
 
-    /** The one way in. Takes the result of validating the current request, and returns why it is refused, or null. */
-    private String admit(Caller caller, String invalid) {
-        return invalid != null ? invalid : gate.refusal(caller, requests);
+    /** The one point that every request passes. Returns why the request is refused, or null. */
+    public String admit(Caller caller, RequestGate.Keys keys) {
+        return gate.refusal(caller, keys);
     }
 
     private boolean refuse(Client client, long id, String wrong) {
@@ -250,7 +255,8 @@ public final class ClientGateway implements Stage {
      * @return false if that can't be done now: the read must be asked for as a request
      */
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
-        if (admit(caller, requests.read(key)) != null) {
+        if (key.length > Limits.KEY_BYTES_MAX
+                || admit(caller, visitor -> visitor.reads(ByteString.copyFrom(key))) != null) {
             return false;
         }
         if (leaseRead.read(key)) {

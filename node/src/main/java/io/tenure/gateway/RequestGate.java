@@ -1,9 +1,16 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 
-/** Decides whether a valid request may run. The gateway asks it once for every request, on every port and fast path. */
+/**
+ * Decides whether a valid request may run, on every port and fast path. It is asked again about a request that is retried on a slower
+ * path or forwarded, so it must have no side effects.
+ */
 @FunctionalInterface
 public interface RequestGate {
     /** Admits every request. */
@@ -25,5 +32,33 @@ public interface RequestGate {
         void readsRange(KeySpan range);
 
         void writes(ByteString key);
+
+        /** Visits the keys of a request. The parts that a request does not have are empty. */
+        default void visit(ClientRequest request) {
+            if (request.hasSet()) {
+                writes(request.getSet().getKey());
+            } else if (request.hasGet()) {
+                reads(request.getGet().getKey());
+            } else if (request.hasScan() || request.hasWatch()) {
+                readsRange(
+                        request.hasScan()
+                                ? request.getScan().getSpan()
+                                : request.getWatch().getSpan());
+            }
+            request.getGetMany().getKeysList().forEach(this::reads);
+            visit(request.getTransaction());
+        }
+
+        default void visit(TransactionRequest transaction) {
+            transaction.getConditionsList().forEach(condition -> reads(condition.getKey()));
+            for (KeyStep step : transaction.getStepsList()) {
+                step.getConditionsList().forEach(condition -> reads(condition.getKey()));
+                if (step.getKind() == StepKind.GET) {
+                    reads(step.getKey());
+                } else {
+                    writes(step.getKey());
+                }
+            }
+        }
     }
 }

@@ -10,25 +10,22 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeySpan;
-import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
-import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.WatchRequest;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Validates one request at a time, and knows which keys it touches. Each method returns what is wrong, as a sentence for the client,
+ * Validates one request at a time. Each method returns what is wrong, as a sentence for the client,
  * or null. Confined to one thread.
  */
-final class RequestValidator implements RequestGate.Keys {
+final class RequestValidator {
     private final GatewayLimits limits;
     private final Write reused = new Write();
-    private ClientRequest current;
     private Write write;
     private byte[] keyRead;
 
@@ -38,7 +35,6 @@ final class RequestValidator implements RequestGate.Keys {
 
     /** Reads a request; returns what is wrong with it, null if nothing is. */
     String read(ClientRequest request) {
-        current = request;
         keyRead = null;
         write = null;
         return switch (request.getOperationCase()) {
@@ -61,51 +57,12 @@ final class RequestValidator implements RequestGate.Keys {
 
     /** Reads a write in ASCII; as {@link #read(ClientRequest)}. */
     String read(SetFrame set) {
-        current = null;
         keyRead = null;
         begin(Operation.SET, set.session(), set.birthIndex(), set.number());
         write.onlyAt(set.revision());
         write.key().wrap(set.bytes(), 0, set.keyLength());
         write.value().wrap(set.bytes(), set.keyLength(), set.valueLength());
         return wrongWithWrite();
-    }
-
-    /** Reads a GET of any bytes that arrives without a request object. */
-    String read(byte[] key) {
-        current = null;
-        write = null;
-        keyRead = key;
-        return Limits.tooLong("key", key.length, Limits.KEY_BYTES_MAX);
-    }
-
-    @Override
-    public void accept(RequestGate.Visitor visitor) {
-        if (write != null) {
-            byte[] key = new byte[write.key().capacity()];
-            write.key().getBytes(0, key);
-            visitor.writes(ByteString.copyFrom(key));
-        } else if (keyRead != null) {
-            visitor.reads(ByteString.copyFrom(keyRead));
-        } else if (current.hasScan() || current.hasWatch()) {
-            visitor.readsRange(
-                    current.hasScan()
-                            ? current.getScan().getSpan()
-                            : current.getWatch().getSpan());
-        } else {
-            // The parts that a request does not have are empty.
-            current.getGetMany().getKeysList().forEach(visitor::reads);
-            current.getTransaction().getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
-            current.getTransaction().getStepsList().forEach(step -> visit(step, visitor));
-        }
-    }
-
-    private static void visit(KeyStep step, RequestGate.Visitor visitor) {
-        step.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
-        if (step.getKind() == StepKind.GET) {
-            visitor.reads(step.getKey());
-        } else {
-            visitor.writes(step.getKey());
-        }
     }
 
     /** The write that the request asks for, and so the key that it changes; null if it changes none. */

@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import com.google.protobuf.ByteString;
 import io.tenure.protocol.SetFrame;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -8,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A client's write, with its request ID, between the wire and the log. Each thread reuses one instance for all its
  * writes. Key and value are views, so they are valid only as long as the underlying buffer.
  */
-public final class Write {
+public final class Write implements RequestGate.Keys {
     private final UnsafeBuffer key = new UnsafeBuffer();
     private final UnsafeBuffer value = new UnsafeBuffer();
     private Operation operation;
@@ -67,5 +68,12 @@ public final class Write {
     /** In UTF-8; empty if the operation has none. */
     public UnsafeBuffer value() {
         return value;
+    }
+
+    @Override
+    public void accept(RequestGate.Visitor visitor) {
+        byte[] copy = new byte[key.capacity()];
+        key.getBytes(0, copy);
+        visitor.writes(ByteString.copyFrom(copy));
     }
 }

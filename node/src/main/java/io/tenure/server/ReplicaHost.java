@@ -211,6 +211,8 @@ final class ReplicaHost implements AutoCloseable {
     public void close() {
         if (open != null && !failed.get()) {
             resign();
+        }
+        if (open != null && !failed.get()) { // A stage may have failed during the transfer.
             listeners.drainRedis();
         }
         open = null;

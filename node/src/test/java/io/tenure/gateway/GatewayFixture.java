@@ -62,7 +62,7 @@ public final class GatewayFixture {
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState board = published.placement;
-    RequestGate gate = RequestGate.OPEN;
+    public volatile RequestGate gate = RequestGate.OPEN;
     int coreWakeups;
     public long lastTicket;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every request passes the gate once, with its caller and its keys, whichever way it takes into the gateway. */
-final class RequestGateTest {
+public final class RequestGateTest {
     private final GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 64, 64, 1000));
     private final GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
     private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
@@ -42,26 +42,31 @@ final class RequestGateTest {
         node.lead(4);
         node.lease();
         node.gate = (caller, keys) -> {
-            StringBuilder line = new StringBuilder(caller.port() + " " + caller.address());
-            keys.accept(new RequestGate.Visitor() {
-                @Override
-                public void reads(ByteString key) {
-                    line.append(" reads ").append(key.toStringUtf8());
-                }
-
-                @Override
-                public void readsRange(KeySpan range) {
-                    line.append(" reads from ").append(range.getStart().toStringUtf8());
-                }
-
-                @Override
-                public void writes(ByteString key) {
-                    line.append(" writes ").append(key.toStringUtf8());
-                }
-            });
-            seen.add(line.toString());
+            seen.add(describe(caller, keys));
             return "not allowed";
         };
+    }
+
+    /** Returns the caller and the keys as text. */
+    public static String describe(Caller caller, RequestGate.Keys keys) {
+        StringBuilder line = new StringBuilder(caller.port() + " " + caller.address());
+        keys.accept(new RequestGate.Visitor() {
+            @Override
+            public void reads(ByteString key) {
+                line.append(" reads ").append(key.toStringUtf8());
+            }
+
+            @Override
+            public void readsRange(KeySpan range) {
+                line.append(" reads from ").append(range.getStart().toStringUtf8());
+            }
+
+            @Override
+            public void writes(ByteString key) {
+                line.append(" writes ").append(key.toStringUtf8());
+            }
+        });
+        return line.toString();
     }
 
     /** The switch has no default, so a new operation does not compile until it is listed here. */

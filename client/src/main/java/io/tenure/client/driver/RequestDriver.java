@@ -10,6 +10,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.HelloReply;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -48,16 +49,23 @@ public final class RequestDriver implements ClientLink.Listener {
         }
     }
 
+    /** Returns all addresses of a host. It may block. */
+    public interface Lookup {
+        InetAddress[] lookUp(String host) throws UnknownHostException;
+    }
+
     private final RequestLogic logic;
     private final Owner owner;
     private final Channels channels;
     private final int connectMillisMax;
     private final Executor resolver;
-    private final HostNames names = new HostNames();
+    private final Lookup names;
     private final Map<Integer, Link> links = new HashMap<>();
 
-    /** {@code resolver} runs name lookups, which block. */
-    public RequestDriver(RequestLogic logic, Owner owner, Channels channels, int connectMillisMax, Executor resolver) {
+    /** {@code resolver} runs the calls of {@code names}. */
+    public RequestDriver(
+            RequestLogic logic, Owner owner, Channels channels, int connectMillisMax, Executor resolver, Lookup names) {
+        this.names = names;
         this.logic = logic;
         this.owner = owner;
         this.channels = channels;

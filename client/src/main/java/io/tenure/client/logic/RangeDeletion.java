@@ -20,10 +20,19 @@ import java.util.List;
  * response, until there is no next request. Confined to one thread.
  */
 public final class RangeDeletion {
+    /** How a transaction spares keys that have changed since the scan. */
+    public enum Guard {
+        /** One changed key fails its batch, which is scanned again. The count is exact even if a response is lost. */
+        WHOLE_BATCH,
+        /** Changed keys are skipped, so one pass always finishes. The count includes them. */
+        EACH_KEY
+    }
+
     /** With keys of up to {@link Limits#KEY_BYTES_MAX} bytes in total, so many fit the limits of any node. */
     private static final int KEYS_PER_SMALLEST_BATCH = 250;
 
     private final ScanRequest.Builder scan;
+    private final Guard guard;
     private final int batchKeyBytesMax;
     private long startIndex = -1;
     private List<KeyState> pending = List.of();
@@ -37,7 +46,8 @@ public final class RangeDeletion {
      * @param mode a linearizable read mode
      * @param batchKeyBytesMax the total size of the keys of one transaction, at least {@link Limits#KEY_BYTES_MAX}
      */
-    public RangeDeletion(KeySpan range, ReadMode mode, int batchKeyBytesMax) {
+    public RangeDeletion(KeySpan range, ReadMode mode, Guard guard, int batchKeyBytesMax) {
+        this.guard = guard;
         this.batchKeyBytesMax = batchKeyBytesMax;
         int keysMax = batchKeyBytesMax / Limits.KEY_BYTES_MAX * KEYS_PER_SMALLEST_BATCH;
         scan = ScanRequest.newBuilder()
@@ -61,10 +71,16 @@ public final class RangeDeletion {
             if (bytes > batchKeyBytesMax) {
                 break;
             }
-            batch.addConditions(KeyCondition.newBuilder()
-                            .setKey(key.getKey())
-                            .setRevision(key.getVersion().getRevision()))
-                    .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key.getKey()));
+            KeyCondition.Builder unchanged = KeyCondition.newBuilder()
+                    .setKey(key.getKey())
+                    .setRevision(key.getVersion().getRevision());
+            KeyStep.Builder delete =
+                    KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(key.getKey());
+            if (guard == Guard.WHOLE_BATCH) {
+                batch.addConditions(unchanged).addSteps(delete);
+            } else {
+                batch.addSteps(delete.addConditions(unchanged));
+            }
         }
         batchKeys = batch.getStepsCount();
         return ClientRequest.newBuilder().setTransaction(batch).build();

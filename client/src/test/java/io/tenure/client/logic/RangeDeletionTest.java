@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -19,14 +22,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class RangeDeletionTest {
     private final NavigableMap<String, Long> revisions = new TreeMap<>();
     private long index;
 
     /** Other clients rewrite and delete keys between any two requests. */
-    @Test
-    void deletesExactlyTheKeysThatNobodyWroteMeanwhile() {
+    @ParameterizedTest
+    @EnumSource
+    void deletesExactlyTheKeysThatNobodyWroteMeanwhile(RangeDeletion.Guard guard) {
         for (int seed = 0; seed < 50; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             revisions.clear();
@@ -35,7 +41,7 @@ final class RangeDeletionTest {
             Set<String> rewritten = new TreeSet<>();
             int deleted = 0;
             RangeDeletion deletion =
-                    new RangeDeletion(KeySpan.getDefaultInstance(), ReadMode.LEASE, Limits.KEY_BYTES_MAX);
+                    new RangeDeletion(KeySpan.getDefaultInstance(), ReadMode.LEASE, guard, Limits.KEY_BYTES_MAX);
             for (ClientRequest request = deletion.next(); request != null; request = deletion.next()) {
                 int before = revisions.size();
                 serve(request, deletion);
@@ -50,8 +56,33 @@ final class RangeDeletionTest {
                 }
             }
             assertThat(revisions.keySet()).as("seed %d", seed).isEqualTo(rewritten);
-            assertThat(deletion.deleted()).as("seed %d", seed).isEqualTo(deleted);
+            if (guard == RangeDeletion.Guard.WHOLE_BATCH) {
+                assertThat(deletion.deleted()).as("seed %d", seed).isEqualTo(deleted);
+            }
         }
+    }
+
+    @Test
+    void aConsumerOfTheFirstKeyDoesNotHoldUpADeletionThatGuardsEachKey() {
+        IntStream.range(0, 600).forEach(key -> revisions.put("job" + key, ++index));
+        RangeDeletion deletion = new RangeDeletion(
+                KeySpan.getDefaultInstance(), ReadMode.LEASE, RangeDeletion.Guard.EACH_KEY, Limits.KEY_BYTES_MAX);
+        int requests = 0;
+        for (ClientRequest request = deletion.next(); request != null; request = deletion.next()) {
+            revisions.pollFirstEntry();
+            serve(request, deletion);
+            requests++;
+        }
+        assertThat(revisions).isEmpty();
+        assertThat(requests)
+                .as("the first transaction, and three pages with one batch each")
+                .isEqualTo(7);
+    }
+
+    private boolean succeed(List<KeyCondition> conditions) {
+        return conditions.stream()
+                .allMatch(condition ->
+                        revisions.getOrDefault(condition.getKey().toStringUtf8(), 0L) == condition.getRevision());
     }
 
     private void serve(ClientRequest request, RangeDeletion deletion) {
@@ -72,11 +103,11 @@ final class RangeDeletionTest {
                         .mapToInt(step -> step.getKey().size())
                         .sum())
                 .isLessThanOrEqualTo(Limits.KEY_BYTES_MAX);
-        boolean succeeds = batch.getConditionsList().stream()
-                .allMatch(condition ->
-                        revisions.getOrDefault(condition.getKey().toStringUtf8(), 0L) == condition.getRevision());
-        if (succeeds) {
-            batch.getStepsList().forEach(step -> revisions.remove(step.getKey().toStringUtf8()));
+        boolean succeeds = succeed(batch.getConditionsList());
+        for (KeyStep step : batch.getStepsList()) {
+            if (succeeds && succeed(step.getConditionsList())) {
+                revisions.remove(step.getKey().toStringUtf8());
+            }
         }
         deletion.onTransaction(++index, succeeds);
     }

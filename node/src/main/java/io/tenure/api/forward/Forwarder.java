@@ -7,6 +7,7 @@ import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.gateway.RequestGate;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
@@ -18,6 +19,7 @@ import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 import io.tenure.transport.Network;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -82,62 +84,95 @@ public final class Forwarder implements Stage {
                         .toList(),
                 new SplittableRandom());
         logic.expectCluster(cluster.clusterId());
-        driver = new RequestDriver(logic, new Events(), network.channels(), ATTEMPT_MILLIS, network.resolver());
+        driver = new RequestDriver(
+                logic, new Events(), network.channels(), ATTEMPT_MILLIS, network.resolver(), InetAddress::getAllByName);
     }
 
-    /** A plain SET of UTF-8, which needs no switch of formats; {@link Result.Written} if it is done. */
-    public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
-        return submit(
-                key.size() + value.size(),
-                timeoutMillis,
-                (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
+    /** Returns the way for one Redis or HTTP client to send requests. */
+    public Proxy onBehalfOf(Caller caller) {
+        return new Proxy(caller);
     }
 
-    /** A transaction without a name; {@link Result.Judged} if it is over. */
-    public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
-        long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
-        return submit(bytes, timeoutMillis, (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
-    }
+    /** Each request passes this node's gate with its original caller, before it is sent to the node that serves it. */
+    public final class Proxy {
+        private final Caller caller;
 
-    /** A linearizable read, here if this node can; {@link Result.FoundMany} if it is done. */
-    public CompletableFuture<Result> read(List<ByteString> keys, int timeoutMillis) {
-        long bytes = 0;
-        for (ByteString key : keys) {
-            bytes += KEY_BYTES + key.size();
+        private Proxy(Caller caller) {
+            this.caller = caller;
         }
-        return submit(bytes, timeoutMillis, (now, deadline) -> logic.getMany(now, keys, ReadMode.FOLLOWER, deadline));
-    }
 
-    /** A scan, or the next changes of a watch; {@link Result.Spanned} if it is done. */
-    public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
-        return submit(
-                request.getSerializedSize(), timeoutMillis, (now, deadline) -> logic.readSpan(now, request, deadline));
-    }
-
-    /** Asks one member, once; {@link Result.Status} if it answers. */
-    public CompletableFuture<Result> status(int member, int timeoutMillis) {
-        String address = cluster.clientAddresses().get(member).toString();
-        return submit(0, timeoutMillis, (now, deadline) -> logic.status(now, address, deadline));
-    }
-
-    private CompletableFuture<Result> submit(long bytes, int timeoutMillis, Start request) {
-        Pending caller = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
-        long deadline = after(now(), timeoutMillis);
-        if (!admission.offer(caller.bytes(), () -> start(caller, request, deadline))) {
-            String reason =
-                    "node " + cluster.nodeId() + " is busy: the requests in flight have reached their memory limit";
-            caller.result()
-                    .complete(new Result.Failed(
-                            Result.Failure.NOT_DONE, cluster.nodeId(), -1, reason, null, Outcome.BUSY));
+        /** A plain SET of UTF-8, which works in format 1. It succeeds with {@link Result.Written}. */
+        public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
+            return submit(
+                    visitor -> visitor.writes(key),
+                    key.size() + value.size(),
+                    timeoutMillis,
+                    (now, deadline) -> logic.write(now, ClientRequest.OperationCase.SET, key, value, deadline, null));
         }
-        if (isClosed) {
-            finishAll();
+
+        /** A transaction without a request ID. It succeeds with {@link Result.Judged}. */
+        public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
+            long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
+            return submit(
+                    visitor -> visitor.visit(transaction),
+                    bytes,
+                    timeoutMillis,
+                    (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
         }
-        return caller.result();
+
+        /** A linearizable read, on this node if possible. It succeeds with {@link Result.FoundMany}. */
+        public CompletableFuture<Result> read(List<ByteString> keys, int timeoutMillis) {
+            long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum();
+            return submit(
+                    visitor -> keys.forEach(visitor::reads),
+                    bytes,
+                    timeoutMillis,
+                    (now, deadline) -> logic.getMany(now, keys, ReadMode.FOLLOWER, deadline));
+        }
+
+        /** A scan, or the next changes of a watch. It succeeds with {@link Result.Spanned}. */
+        public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
+            return submit(
+                    visitor -> visitor.visit(request),
+                    request.getSerializedSize(),
+                    timeoutMillis,
+                    (now, deadline) -> logic.readSpan(now, request, deadline));
+        }
+
+        /** Asks one member once. It succeeds with {@link Result.Status}. */
+        public CompletableFuture<Result> status(int member, int timeoutMillis) {
+            String address = cluster.clientAddresses().get(member).toString();
+            return submit(visitor -> {}, 0, timeoutMillis, (now, deadline) -> logic.status(now, address, deadline));
+        }
+
+        private CompletableFuture<Result> submit(RequestGate.Keys keys, long bytes, int timeoutMillis, Start start) {
+            String refusal = gateway.admit(caller, keys);
+            if (refusal != null) {
+                return refused(Result.Failure.INVALID, Outcome.INVALID, refusal);
+            }
+            Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
+            long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+            if (!admission.offer(request.bytes(), () -> start(request, start, deadline))) {
+                return refused(
+                        Result.Failure.NOT_DONE,
+                        Outcome.BUSY,
+                        "node " + cluster.nodeId()
+                                + " is busy: the requests in flight have reached their memory limit");
+            }
+            if (isClosed) {
+                finishAll();
+            }
+            return request.result();
+        }
     }
 
-    private void start(Pending caller, Start request, long deadline) {
-        pending.put(request.start(now(), deadline), caller);
+    private CompletableFuture<Result> refused(Result.Failure failure, Outcome outcome, String reason) {
+        return CompletableFuture.completedFuture(
+                new Result.Failed(failure, cluster.nodeId(), -1, reason, null, outcome));
+    }
+
+    private void start(Pending request, Start start, long deadline) {
+        pending.put(start.start(now(), deadline), request);
         wakeup.wake();
     }
 
@@ -152,10 +187,6 @@ public final class Forwarder implements Stage {
 
     private long now() {
         return network.clock().nanoTime() - startNanos;
-    }
-
-    private static long after(long now, int millis) {
-        return now + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     @Override

@@ -127,7 +127,7 @@ final class EventStream {
         // Only while the logic keeps a page does it ask for changes up to an index.
         client.memory()
                 .holdWatch(2L * span.getSerializedSize() + (request.getWatch().getUntilIndex() == 0 ? 0 : pageBytes));
-        Function<Forwarder, CompletableFuture<Result>> call =
+        Function<Forwarder.Proxy, CompletableFuture<Result>> call =
                 forwarder -> forwarder.readSpan(request, Keys.TIMEOUT_MILLIS);
         CompletableFuture<Result> result = request.getScan().getLimit() > 0
                 ? client.calls().read(node.get(), call)

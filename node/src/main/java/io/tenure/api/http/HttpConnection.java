@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.tenure.gateway.Caller;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
@@ -72,7 +73,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         Network network = port.network();
         memory = new ConnectionMemory(network, network.memory().open(channel, "HTTP"));
         client = new Client(
-                channel, memory, new NodeCalls(network, port.quotas(), memory), new ResponseWriter(channel, memory));
+                channel,
+                memory,
+                new NodeCalls(
+                        network,
+                        port.quotas(),
+                        memory,
+                        new Caller(Caller.Port.HTTP, String.valueOf(channel.remoteAddress()))),
+                new ResponseWriter(channel, memory));
         channel.closeFuture().addListener(closed -> {
             discardInput();
             memory.close();

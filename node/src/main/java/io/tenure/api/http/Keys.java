@@ -76,7 +76,7 @@ final class Keys {
         List<List<KeyCondition>> alternatives = new Preconditions(request).alternatives(key);
         if (alternatives.get(0).isEmpty() && !step.hasMillisFromNow() && key.isValidUtf8() && value.isValidUtf8()) {
             PlainWrites writes = node.plainWrites();
-            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(key, value))
+            return calls.write(node, (long) key.size() + value.size(), forwarder -> writes.set(forwarder, key, value))
                     .thenApply(result -> HttpException.expect(Result.Written.class, result))
                     .thenApply(done -> written(key, writes.revisionOf(done.index())));
         }

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
+import io.tenure.gateway.Caller;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.transport.Network;
 import java.util.concurrent.CompletableFuture;
@@ -36,27 +37,30 @@ final class NodeCalls {
         }
     }
 
+    private final Caller caller;
     private final Network network;
     private final Quotas quotas;
     private final ConnectionMemory memory;
 
-    NodeCalls(Network network, Quotas quotas, ConnectionMemory memory) {
+    NodeCalls(Network network, Quotas quotas, ConnectionMemory memory, Caller caller) {
+        this.caller = caller;
         this.network = network;
         this.quotas = quotas;
         this.memory = memory;
     }
 
     /** Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it does. */
-    CompletableFuture<Result> read(ReplicaBridge node, Function<Forwarder, CompletableFuture<Result>> read) {
+    CompletableFuture<Result> read(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
         return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {
-            CompletableFuture<Result> result = node.forward(read).whenComplete((found, thrown) -> guess.release());
-            return deliver(result, quotas.results(0).take(0), () -> node.forward(read));
+            CompletableFuture<Result> result =
+                    node.forward(caller, read).whenComplete((found, thrown) -> guess.release());
+            return deliver(result, quotas.results(0).take(0), () -> node.forward(caller, read));
         });
     }
 
     /** As {@link #read}, for a watch that may wait for changes and must not hold back other reads meanwhile. */
-    CompletableFuture<Result> poll(ReplicaBridge node, Function<Forwarder, CompletableFuture<Result>> poll) {
-        return deliver(node.forward(poll), quotas.results(0).take(0), () -> node.forward(poll));
+    CompletableFuture<Result> poll(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> poll) {
+        return deliver(node.forward(caller, poll), quotas.results(0).take(0), () -> node.forward(caller, poll));
     }
 
     private CompletableFuture<Result> deliver(
@@ -80,10 +84,10 @@ final class NodeCalls {
 
     /** Runs a write of so many bytes, once. If the key of a failed condition does not fit, the result comes without it. */
     CompletableFuture<Result> write(
-            ReplicaBridge node, long bytes, Function<Forwarder, CompletableFuture<Result>> write) {
+            ReplicaBridge node, long bytes, Function<Forwarder.Proxy, CompletableFuture<Result>> write) {
         long allBytes = CALL_BYTES + bytes;
         return memory.reserve(quotas.writes(allBytes), allBytes)
-                .thenCompose(reserved -> receive(node.forward(write)
+                .thenCompose(reserved -> receive(node.forward(caller, write)
                         .whenComplete((result, thrown) -> reserved.release())
                         .thenApply(this::admitOutcome)))
                 .thenCompose(this::awaitDownload);

@@ -27,7 +27,6 @@ final class PlainWrites {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Network network;
-    private final Forwarder forwarder;
     private final LongSupplier switchIndex;
 
     /** The last attempt; it completes with whether the cluster is upgraded. */
@@ -38,15 +37,14 @@ final class PlainWrites {
     /** An index that is known to lie after the upgrade, which this node may not have applied yet. */
     private volatile long upgradedIndex = Long.MAX_VALUE;
 
-    PlainWrites(Network network, Forwarder forwarder, LongSupplier switchIndex) {
+    PlainWrites(Network network, LongSupplier switchIndex) {
         this.network = network;
-        this.forwarder = forwarder;
         this.switchIndex = switchIndex;
         retryAtNanos = network.clock().nanoTime();
     }
 
     /** Completes with {@link Result.Written} if the write is done. */
-    CompletableFuture<Result> set(ByteString key, ByteString value) {
+    CompletableFuture<Result> set(Forwarder.Proxy forwarder, ByteString key, ByteString value) {
         if (switchIndex.getAsLong() > 0) {
             return forwarder.set(key, value, Keys.TIMEOUT_MILLIS);
         }
@@ -55,7 +53,8 @@ final class PlainWrites {
             upgrade = forwarder.transact(NO_CHANGE, UPGRADE_MILLIS_MAX).thenApply(this::onUpgradeResult);
         }
         return upgrade.thenComposeAsync(
-                isUpgraded -> setAfterUpgrade(key, value, isUpgraded, beginNanos), network.turns()::runLater);
+                isUpgraded -> setAfterUpgrade(forwarder, key, value, isUpgraded, beginNanos),
+                network.turns()::runLater);
     }
 
     private boolean onUpgradeResult(Result result) {
@@ -66,7 +65,7 @@ final class PlainWrites {
     }
 
     private CompletableFuture<Result> setAfterUpgrade(
-            ByteString key, ByteString value, boolean isUpgraded, long beginNanos) {
+            Forwarder.Proxy forwarder, ByteString key, ByteString value, boolean isUpgraded, long beginNanos) {
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(network.clock().nanoTime() - beginNanos);
         int leftMillis = Keys.TIMEOUT_MILLIS - (int) Math.min(waitedMillis, UPGRADE_MILLIS_MAX);
         return forwarder.set(key, value, leftMillis).thenApply(result -> {

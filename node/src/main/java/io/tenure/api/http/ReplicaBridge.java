@@ -42,7 +42,7 @@ public final class ReplicaBridge {
         this.gateway = gateway;
         this.forwarder = forwarder;
         this.isRejoining = isRejoining;
-        plainWrites = new PlainWrites(network, forwarder, switchIndex);
+        plainWrites = new PlainWrites(network, switchIndex);
     }
 
     boolean isRejoining() {
@@ -54,8 +54,8 @@ public final class ReplicaBridge {
     }
 
     /** Starts a request in the time slice that the network thread has for clients. */
-    CompletableFuture<Result> forward(Function<Forwarder, CompletableFuture<Result>> request) {
-        return CompletableFuture.completedFuture(forwarder)
+    CompletableFuture<Result> forward(Caller caller, Function<Forwarder.Proxy, CompletableFuture<Result>> request) {
+        return CompletableFuture.completedFuture(forwarder.onBehalfOf(caller))
                 .thenComposeAsync(
                         request,
                         task -> network.loop().execute(() -> network.turns().run(task)));

@@ -67,7 +67,7 @@ final class Batch {
     }
 
     CompletableFuture<Result> send() {
-        Forwarder forwarder = session.port().forwarder();
+        Forwarder.Proxy forwarder = session.forwarder();
         int timeoutMillis = session.port().timeoutMillis();
         if (isPlainSet()) {
             return forwarder.set(steps.get(0).getKey(), steps.get(0).getValue(), timeoutMillis);

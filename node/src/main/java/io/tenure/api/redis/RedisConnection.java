@@ -253,7 +253,4 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
             stall.cancel(false);
         }
     }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {}
 }

@@ -31,15 +31,15 @@ public final class NodeMetrics {
 
     private final Settings settings;
     private final Clock clock;
-    private final LatencyHistogram forces;
+    private final LatencyHistogram fsyncTimes;
     private final Traffic traffic;
     private final String version = TenureVersion.current();
 
-    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram forces, Traffic traffic) {
+    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram fsyncTimes, Traffic traffic) {
         this.traffic = traffic;
         this.settings = settings;
         this.clock = clock;
-        this.forces = forces;
+        this.fsyncTimes = fsyncTimes;
     }
 
     /** {@code replica} is null while the node starts or repairs. Most counters restart with each replica. */
@@ -63,7 +63,7 @@ public final class NodeMetrics {
                 "1 if this node is the leader, otherwise 0.",
                 one(status != null && status.role() == Role.LEADER));
         text.gauge("tenure_repairing", "1 while this node repairs corrupt files, otherwise 0.", one(isRepairing));
-        text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", forces);
+        text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", fsyncTimes);
         text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
         addProcess(text);
         if (status != null) {

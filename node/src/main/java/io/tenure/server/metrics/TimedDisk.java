@@ -11,12 +11,12 @@ import java.io.IOException;
 /** Times the fsyncs of {@code logs.txt}, which writes wait for. One thread at a time uses that file. */
 public final class TimedDisk extends ForwardingDisk {
     private final Clock clock;
-    private final LatencyHistogram forces;
+    private final LatencyHistogram fsyncTimes;
 
-    public TimedDisk(Disk disk, Clock clock, LatencyHistogram forces) {
+    public TimedDisk(Disk disk, Clock clock, LatencyHistogram fsyncTimes) {
         super(disk);
         this.clock = clock;
-        this.forces = forces;
+        this.fsyncTimes = fsyncTimes;
     }
 
     @Override
@@ -30,7 +30,7 @@ public final class TimedDisk extends ForwardingDisk {
             public void force() throws IOException {
                 long beginNanos = clock.nanoTime();
                 super.force();
-                forces.add(clock.nanoTime() - beginNanos);
+                fsyncTimes.add(clock.nanoTime() - beginNanos);
             }
         };
     }

@@ -130,7 +130,7 @@ final class ElectionWarmup {
     /** A message arrives, or if there is none, time passes. */
     private void turn() {
         if (++turns > TURNS_MAX) {
-            throw new IllegalStateException("a rehearsal without end");
+            throw new IllegalStateException("the warm-up does not finish");
         }
         Packet packet = wire.poll();
         if (packet == null) {

@@ -24,7 +24,7 @@ public final class JitWarmup {
 
     private final Parameters parameters;
     private final ExecutorService stage = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "tenure-rehearsal");
+        Thread thread = new Thread(task, "tenure-warmup");
         thread.setDaemon(true);
         return thread;
     });

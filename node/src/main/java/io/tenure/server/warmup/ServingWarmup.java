@@ -36,7 +36,7 @@ final class ServingWarmup {
     private static final String SETTINGS = String.join(
             "\n",
             "nodeId: 0",
-            "clusterId: rehearsal",
+            "clusterId: warmup",
             "members: [{id: 0, peer: \"127.0.0.1:1\", client: \"127.0.0.1:2\"}]",
             "dataDir: memory",
             "limits: {clientRingBytes: 1 MiB, valueBytesMax: " + VALUE_BYTES_MAX + "}");
@@ -47,7 +47,7 @@ final class ServingWarmup {
     /** Far more than are ever needed. */
     private static final int TURNS_MAX = 200_000;
 
-    private final Settings settings = Settings.parse("rehearsal", SETTINGS);
+    private final Settings settings = Settings.parse("warmup", SETTINGS);
     private final Replica node;
     private final MemoryClient client;
     private long now;
@@ -127,7 +127,7 @@ final class ServingWarmup {
     private ClientReply reply() {
         ClientReply reply = receive(ClientReply.parser());
         if (reply.getOutcome() != Outcome.DONE) {
-            throw new IllegalStateException("a rehearsal without success: " + reply.getReason());
+            throw new IllegalStateException("a request of the warm-up failed: " + reply.getReason());
         }
         return reply;
     }
@@ -143,7 +143,7 @@ final class ServingWarmup {
     /** Each stage has its turn; if none has more to do, time passes. */
     private void turn() {
         if (++turns > TURNS_MAX) {
-            throw new IllegalStateException("a rehearsal without end");
+            throw new IllegalStateException("the warm-up does not finish");
         }
         int work = 0;
         long next = Stage.NEVER;

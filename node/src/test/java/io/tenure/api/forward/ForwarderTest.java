@@ -8,9 +8,17 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.config.Settings;
+import io.tenure.gateway.Caller;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
+import io.tenure.gateway.RequestGateTest;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Outcome;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
@@ -44,14 +52,15 @@ final class ForwarderTest {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final NettyStageRunner runner = network.newRunner(failures::add);
     private List<Integer> ports;
-    private Forwarder forwarder;
+    private Forwarder.Proxy forwarder;
 
     @BeforeEach
     void start() throws IOException {
         ports = FreePorts.find(3);
         ClusterView cluster = new ClusterView("test", 1, new TreeMap<>(Map.of(0, address(0), 1, address(1))));
-        forwarder = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
-        runner.start(forwarder);
+        Forwarder stage = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
+        runner.start(stage);
+        forwarder = stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2"));
     }
 
     @AfterEach
@@ -120,6 +129,28 @@ final class ForwarderTest {
                         .reason())
                 .contains("memory limit");
         assertThat(admitted).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void eachRequestPassesTheGateWithItsOriginalCallerBeforeItLeaves() throws Exception {
+        local.gate = RequestGateTest::describe;
+        TransactionRequest delete = TransactionRequest.newBuilder()
+                .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(KEY))
+                .build();
+        ClientRequest scan = ClientRequest.newBuilder()
+                .setScan(ScanRequest.newBuilder().setSpan(KeySpan.newBuilder().setStart(KEY)))
+                .build();
+        assertRefused(" writes key", () -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
+        assertRefused(" writes key", () -> forwarder.transact(delete, PATIENCE_MILLIS));
+        assertRefused(" reads key", () -> forwarder.read(List.of(KEY), PATIENCE_MILLIS));
+        assertRefused(" reads from key", () -> forwarder.readSpan(scan, PATIENCE_MILLIS));
+        assertRefused("", () -> forwarder.status(0, PATIENCE_MILLIS));
+    }
+
+    private void assertRefused(String keys, Supplier<CompletableFuture<Result>> request) throws Exception {
+        assertThat(failure(submit(request)))
+                .extracting(Result.Failed::failure, Result.Failed::reason)
+                .containsExactly(Result.Failure.INVALID, "REDIS 127.0.0.1:2" + keys);
     }
 
     private void awaitRequest(String prefix) throws Exception {

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
+import io.tenure.cluster.ClusterView;
+import io.tenure.gateway.GatewayFixture;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.server.ClusterWithPorts;
@@ -12,6 +16,8 @@ import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,7 +42,17 @@ final class BackPressureTest {
     private final Network node = Network.open(Thread::new, System::nanoTime, Runnable::run);
     private final Network http =
             Network.open(Thread::new, System::nanoTime, Runnable::run, new ClientMemory(32 << 20, System::nanoTime));
-    private final ReplicaBridge serving = new ReplicaBridge(node, null, null, () -> false, () -> 1);
+    private final ReplicaBridge serving = new ReplicaBridge(
+            node,
+            null,
+            new Forwarder(
+                    node,
+                    new ClusterView("test", 0, new TreeMap<>(Map.of(0, new HostPort("127.0.0.1", 1)))),
+                    null,
+                    1,
+                    () -> {}),
+            () -> false,
+            () -> 1);
     private final Quotas quotas = new Quotas(http);
 
     @AfterEach
@@ -60,7 +76,7 @@ final class BackPressureTest {
         onHttpThread(() -> {
             for (int i = 0; i < CONNECTIONS; i++) {
                 ConnectionMemory memory = connect();
-                results.add(new NodeCalls(http, quotas, memory)
+                results.add(new NodeCalls(http, quotas, memory, GatewayFixture.CALLER)
                         .read(serving, forwarder -> {
                             reads.incrementAndGet();
                             return CompletableFuture.completedFuture(FOUND);
@@ -85,7 +101,8 @@ final class BackPressureTest {
         onHttpThread(() -> {
             List<CompletableFuture<Result>> results = new ArrayList<>();
             for (int i = 0; i < 2 * portion; i++) {
-                results.add(new NodeCalls(http, quotas, connect()).read(serving, forwarder -> startCall(started)));
+                results.add(new NodeCalls(http, quotas, connect(), GatewayFixture.CALLER)
+                        .read(serving, forwarder -> startCall(started)));
             }
             return results;
         });
@@ -109,7 +126,7 @@ final class BackPressureTest {
         onHttpThread(() -> {
             for (int i = 0; i < CONNECTIONS; i++) {
                 connections.add(connect());
-                results.add(new NodeCalls(http, quotas, connections.get(i))
+                results.add(new NodeCalls(http, quotas, connections.get(i), GatewayFixture.CALLER)
                         .write(serving, VALUE_BYTES, forwarder -> startCall(started)));
             }
             connections.subList(0, CONNECTIONS - 1).forEach(ConnectionMemory::close);
@@ -132,7 +149,7 @@ final class BackPressureTest {
                 0, 1, 1, TransactionReply.newBuilder().setFailedKey(VERSION).build());
         quotas.results(VALUE_BYTES).take(4L * VALUE_BYTES);
 
-        Result result = onHttpThread(() -> new NodeCalls(http, quotas, connect())
+        Result result = onHttpThread(() -> new NodeCalls(http, quotas, connect(), GatewayFixture.CALLER)
                         .write(serving, 0, forwarder -> CompletableFuture.completedFuture(failed)))
                 .get(30, TimeUnit.SECONDS);
 

@@ -47,7 +47,7 @@ final class JitWarmupTest {
                 file,
                 List.of(
                         "nodeId: 0",
-                        "clusterId: rehearsal",
+                        "clusterId: warmup",
                         "members: [{id: 0, peer: \"127.0.0.1:1\", client: \"127.0.0.1:2\"}]",
                         "dataDir: data",
                         "profile: " + profile));

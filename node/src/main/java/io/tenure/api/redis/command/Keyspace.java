@@ -178,10 +178,14 @@ final class Keyspace {
         }
         // A transaction names each key twice, and must fit the size of a value.
         int batchBytes = Math.max(Limits.KEY_BYTES_MAX, session.port().valueBytesMax() / 4);
-        return () -> flush(session, new RangeDeletion(KeySpan.getDefaultInstance(), ReadMode.FOLLOWER, batchBytes));
+        return () -> flush(
+                session,
+                new RangeDeletion(
+                        KeySpan.getDefaultInstance(), ReadMode.FOLLOWER, RangeDeletion.Guard.EACH_KEY, batchBytes),
+                0);
     }
 
-    private static CompletableFuture<Reply> flush(Session session, RangeDeletion deletion) {
+    private static CompletableFuture<Reply> flush(Session session, RangeDeletion deletion, long pageBytes) {
         ClientRequest next = deletion.next();
         if (next == null) {
             return CompletableFuture.completedFuture(Reply.OK);
@@ -193,12 +197,11 @@ final class Keyspace {
             Deletion.throwIfFailed(session, result, deletion.deleted() > 0);
             if (result instanceof Result.Judged done) {
                 deletion.onTransaction(done.index(), done.reply().getHeld());
-            } else {
-                deletion.onPage(((Result.Spanned) result).reply().getScan());
-                session.endJob(); // This page replaces the previous one.
-                session.holdForJob(Results.heldBytes(result));
+                return flush(session, deletion, pageBytes);
             }
-            return flush(session, deletion);
+            deletion.onPage(((Result.Spanned) result).reply().getScan());
+            session.holdForJob(Results.heldBytes(result) - pageBytes);
+            return flush(session, deletion, Results.heldBytes(result));
         });
     }
 }

@@ -1,6 +1,5 @@
 package io.tenure.api.redis.command;
 
-import io.tenure.api.forward.Forwarder;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.transport.client.ClientServerLimits;
@@ -54,10 +53,6 @@ public final class PortState {
         return node;
     }
 
-    public Forwarder forwarder() {
-        return node.forwarder();
-    }
-
     public Topology topology() {
         return topology;
     }
@@ -82,7 +77,7 @@ public final class PortState {
         return isCluster ? "cluster" : "standalone";
     }
 
-    /** The listener that forwards takes writes on every node. */
+    /** The forwarding port accepts writes on every node. */
     public boolean isMaster() {
         return !isCluster || topology.leaderElsewhere() == null;
     }

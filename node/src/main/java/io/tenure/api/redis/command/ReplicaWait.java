@@ -70,7 +70,7 @@ final class ReplicaWait {
         pauseMillis = (int) Math.min(leftMillis, Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis + 1));
         CompletableFuture<?>[] round = node.cluster().clientAddresses().keySet().stream()
                 .filter(member -> !holders.contains(member))
-                .map(member -> node.forwarder()
+                .map(member -> session.forwarder()
                         .status(member, (int)
                                 Math.min(leftMillis, session.port().timeoutMillis()))
                         .thenAccept(this::note))

@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
 import io.tenure.gateway.Caller;
 import io.tenure.protocol.HostPort;
@@ -62,6 +63,10 @@ public final class Session {
         return port;
     }
 
+    public Forwarder.Proxy forwarder() {
+        return port.node().forwarder().onBehalfOf(caller);
+    }
+
     public Caller caller() {
         return caller;
     }
@@ -98,12 +103,12 @@ public final class Session {
 
     /** Sends a transaction for a job, which continues as after {@link #continueInTurn}. */
     CompletableFuture<Result> transact(TransactionRequest transaction) {
-        return continueInTurn(port.forwarder().transact(transaction, port.timeoutMillis()));
+        return continueInTurn(forwarder().transact(transaction, port.timeoutMillis()));
     }
 
     /** Like {@link #transact}, for a scan. */
     CompletableFuture<Result> scan(ClientRequest request) {
-        return continueInTurn(port.forwarder().readSpan(request, port.timeoutMillis()));
+        return continueInTurn(forwarder().readSpan(request, port.timeoutMillis()));
     }
 
     /**
