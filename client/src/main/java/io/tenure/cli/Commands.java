@@ -34,6 +34,11 @@ final class Commands {
                     "Coordinate processes",
                     List.of(new Entry("txn", WriteCommands.Transact.class), new Entry("lock", LockCommand.class))),
             new Group(
+                    "Move data in and out",
+                    List.of(
+                            new Entry("export", MigrationCommands.Export.class),
+                            new Entry("import", MigrationCommands.Import.class))),
+            new Group(
                     "Operate the cluster",
                     List.of(
                             new Entry("health", ClusterCommands.Health.class),

@@ -100,6 +100,7 @@ public final class Kv implements Callable<Integer> {
             description = "Output format (default: text).")
     private Format format;
 
+    private final Map<String, String> environment;
     private final InputStream in;
     private final CommandOutput out;
     private final PrintWriter err;
@@ -111,6 +112,7 @@ public final class Kv implements Callable<Integer> {
     private boolean hasWritten;
 
     private Kv(Map<String, String> environment, InputStream in, CommandOutput out, PrintWriter err) {
+        this.environment = environment;
         this.in = in;
         this.out = out;
         this.err = err;
@@ -219,6 +221,11 @@ public final class Kv implements Callable<Integer> {
     /** Prints why a request to the cluster failed. */
     void printError(String message) {
         err.println("kv: " + message + connection.origin());
+    }
+
+    /** Returns an environment variable, or null if it is not set. */
+    String variable(String name) {
+        return environment.get(name);
     }
 
     InputStream in() {

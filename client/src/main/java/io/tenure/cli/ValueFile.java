@@ -5,6 +5,8 @@ import io.tenure.command.TypedText;
 import io.tenure.protocol.Limits;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -28,12 +30,23 @@ final class ValueFile {
         if (name.equals(STANDARD_INPUT)) {
             return value("standard input", standardInput, takesAnyBytes);
         }
+        try (InputStream in = Channels.newInputStream(open(name))) {
+            return value(name, in, takesAnyBytes);
+        }
+    }
+
+    /**
+     * Opens a file that the user has named.
+     *
+     * @throws IOException if it cannot be read; the message names the file and says why
+     */
+    static SeekableByteChannel open(String name) throws IOException {
         Path path = FileNames.path(name);
         if (Files.isDirectory(path)) {
             throw new IOException(name + " is a directory");
         }
-        try (InputStream in = Files.newInputStream(path)) {
-            return value(name, in, takesAnyBytes);
+        try {
+            return Files.newByteChannel(path);
         } catch (NoSuchFileException e) {
             throw new IOException(name + " does not exist", e);
         } catch (AccessDeniedException e) {

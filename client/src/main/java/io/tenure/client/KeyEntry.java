@@ -62,6 +62,11 @@ public final class KeyEntry {
         return wire.getVersion().getValue().toByteArray();
     }
 
+    /** Returns whether the key had a TTL when a scan found it. {@link TenureClient#timeToLive} returns how much of it remains. */
+    public boolean hasTimeToLive() {
+        return wire.getVersion().getDeadlineMillis() > 0;
+    }
+
     /** Returns the key's revision; see {@link Versioned#revision}. A delete has a higher revision than the value that it removed. */
     public long revision() {
         return Versioned.of(wire.getVersion()).revision();

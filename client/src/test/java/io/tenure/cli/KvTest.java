@@ -375,7 +375,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, health, status, slow, placement, transfer, shell, help",
+                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, export, import, health, status, slow, placement, transfer, shell, help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",
@@ -386,6 +386,10 @@ class KvTest {
                 "set a --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
                 "set a -Xmx1g|kv: unknown option '-Xmx1g'; put -- before arguments that begin with a dash, as in: kv set -- KEY VALUE",
                 "get --flag|kv: unknown option '--flag'; put -- before arguments that begin with a dash, as in: kv get -- KEY",
+                "import|kv: name one source: a FILE, - for standard input, or --from-redis URL",
+                "import f --from-redis redis://127.0.0.1|kv: name one source: a FILE, - for standard input, or --from-redis URL",
+                "import redis://:secret@127.0.0.1|kv: put --from-redis before a Redis URL",
+                "import f --single-node|kv: --single-node requires --from-redis",
                 "lock k|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
                 "lock k --|kv: a command is required after --, as in: kv lock KEY -- COMMAND",
                 "lock k ls -o json|kv: a command is required after --, as in: kv lock KEY -- COMMAND",

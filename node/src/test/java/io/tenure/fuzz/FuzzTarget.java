@@ -2,6 +2,7 @@ package io.tenure.fuzz;
 
 import io.tenure.api.http.HttpPortTarget;
 import io.tenure.api.redis.RedisPortTarget;
+import io.tenure.cli.migration.ImportTargets;
 import io.tenure.config.SettingsTarget;
 import io.tenure.history.HistoryTarget;
 import io.tenure.storage.entry.IndexRecordTarget;
@@ -44,7 +45,11 @@ public enum FuzzTarget {
     /** Bytes on a connection of a Redis client, up to the plans of its commands. */
     REDIS_PORT,
     /** Bytes on a connection of an HTTP client, up to its parsed requests. */
-    HTTP_PORT;
+    HTTP_PORT,
+    /** A file for {@code kv import}. */
+    IMPORT_FILE,
+    /** A Redis URL, and the replies of that server to {@code kv import}. */
+    IMPORT_REDIS;
 
     /** The name on command lines and of the corpus file. */
     public String label() {
@@ -67,6 +72,8 @@ public enum FuzzTarget {
             case HISTORY -> HistoryTarget.run(input);
             case REDIS_PORT -> RedisPortTarget.run(input);
             case HTTP_PORT -> HttpPortTarget.run(input);
+            case IMPORT_FILE -> ImportTargets.file(input);
+            case IMPORT_REDIS -> ImportTargets.redis(input);
         }
     }
 

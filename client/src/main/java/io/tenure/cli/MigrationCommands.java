@@ -1,0 +1,223 @@
+package io.tenure.cli;
+
+import io.tenure.cli.migration.Exporter;
+import io.tenure.cli.migration.Importer;
+import io.tenure.cli.migration.InvalidInputException;
+import io.tenure.cli.migration.JsonSource;
+import io.tenure.cli.migration.Progress;
+import io.tenure.cli.migration.RedisSource;
+import io.tenure.cli.migration.RedisUrl;
+import io.tenure.cli.migration.Skipped;
+import io.tenure.cli.migration.Source;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyRange;
+import io.tenure.client.TenureException;
+import io.tenure.command.FileNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv export} and {@code kv import}: their options, reports and exit codes. */
+final class MigrationCommands {
+    private MigrationCommands() {}
+
+    @Command(
+            name = "export",
+            description = {
+                "Print keys with their values and TTLs as JSON lines.",
+                "Each line is an object with key, value and, if the key expires, ttlMillis. Bytes that are not UTF-8 are"
+                        + " in keyBase64 or valueBase64. The keys are read in pages, so an export is not a snapshot of"
+                        + " one moment. It is complete only if the exit code is 0."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {
+                "  kv export > all.jsonl",
+                "  kv export user/ | gzip > users.jsonl.gz",
+                "  kv export --cluster old:7200 | kv import --cluster new:7200 -"
+            })
+    static final class Export extends Subcommand {
+        private static final String INCOMPLETE = "the export is incomplete: ";
+
+        @Mixin
+        private RangeOptions keys;
+
+        @Override
+        public Integer call() throws IOException {
+            KeyRange range = keys.range(new Spelling());
+            try (Progress progress = Progress.ofExport(kv.err())) {
+                new Exporter(kv.client(), kv.out()).run(range, progress);
+            } catch (TenureException e) {
+                kv.printError(INCOMPLETE + e.getMessage());
+                return e instanceof InvalidRequestException ? Kv.REFUSED : Kv.NOT_DONE;
+            }
+            if (kv.out().isWritable()) {
+                return Kv.DONE;
+            }
+            // Unlike for a scan, a reader that exits early is an error: a script would take a part for the whole.
+            String reason = kv.out().failure().map(IOException::getMessage).orElse("the reader closed the pipe");
+            kv.err().println("kv: " + INCOMPLETE + "the output could not be written: " + reason);
+            return Kv.NOT_DONE;
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Write the keys of an export, of etcd or of Redis.",
+                "FILE has the output of 'kv export' or of 'etcdctl get --prefix -w json'. A regular file is checked"
+                        + " before anything is written. Existing keys are overwritten, and other keys remain. An import"
+                        + " is not atomic, but it is safe to repeat."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {
+                "  kv import all.jsonl",
+                "  etcdctl get --prefix '' -w json | kv import -",
+                "  kv import --from-redis redis://cache:6379/0"
+            })
+    static final class Import extends Subcommand {
+        @Parameters(paramLabel = "FILE", arity = "0..1", description = "The file to read, or - for standard input.")
+        private String file;
+
+        @Option(
+                names = "--from-redis",
+                paramLabel = "URL",
+                description = "Copy the strings of a running Redis with their TTLs, from"
+                        + " redis://[USER@]HOST[:PORT][/DATABASE], or rediss:// for TLS. The password comes from the"
+                        + " environment variable " + RedisUrl.PASSWORD_VARIABLE + ".")
+        private String redisUrl;
+
+        @Option(
+                names = "--single-node",
+                description = "Allow a node of a Redis Cluster, and copy only the keys of that node.")
+        private boolean isSingleNode;
+
+        private Importer importer;
+        /** Null until the copying begins. */
+        private Source source;
+
+        @Override
+        public Integer call() throws IOException {
+            checkUsage();
+            RedisUrl redis = redisUrl == null ? null : RedisUrl.parse(redisUrl);
+            importer = new Importer(kv.client());
+            long startNanos = System.nanoTime();
+            try (SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
+                int code = run(redis, channel);
+                kv.recordWrite(importer.mayHaveWritten());
+                if (code == Kv.DONE) {
+                    printSummary((System.nanoTime() - startNanos) / 1_000_000);
+                }
+                return code;
+            }
+        }
+
+        private void checkUsage() {
+            if ((file == null) == (redisUrl == null)) {
+                throw usageError("name one source: a FILE, - for standard input, or --from-redis URL");
+            }
+            if (file != null && file.matches("(?is)rediss?://.*")) {
+                throw usageError("put --from-redis before a Redis URL");
+            }
+            if (isSingleNode && redisUrl == null) {
+                throw usageError("--single-node requires --from-redis");
+            }
+            if (isStandardInput() && kv.isInShell()) {
+                throw usageError("'import -' is not available in the shell, which reads its commands from standard"
+                        + " input; name a file");
+            }
+        }
+
+        private boolean isStandardInput() {
+            return ValueFile.STANDARD_INPUT.equals(file);
+        }
+
+        private int run(RedisUrl redis, SeekableByteChannel channel) {
+            try (Progress progress = Progress.ofImport(kv.err())) {
+                if (redis != null) {
+                    copyRedis(redis, progress);
+                } else {
+                    source = new JsonSource(channel == null ? kv.in() : checked(channel, progress));
+                    importer.copy(source, progress);
+                }
+                return Kv.DONE;
+            } catch (TenureException e) {
+                kv.printError(e.getMessage());
+                return stopped(false);
+            } catch (IOException e) {
+                String name = isStandardInput() ? "standard input" : file;
+                kv.err().println("kv: " + (name == null ? "" : name + ": ") + e.getMessage());
+                return stopped(e instanceof InvalidInputException);
+            }
+        }
+
+        private void copyRedis(RedisUrl url, Progress progress) throws IOException {
+            try (RedisSource redis = new RedisSource(url, kv.client().options().timeout())) {
+                redis.open(kv.variable(RedisUrl.PASSWORD_VARIABLE), isSingleNode);
+                source = redis;
+                importer.copy(redis, progress);
+            }
+        }
+
+        /** Checks a regular file and rewinds it. A pipe can be read only once. */
+        private InputStream checked(SeekableByteChannel channel, Progress progress) throws IOException {
+            InputStream in = Channels.newInputStream(channel);
+            if (Files.isRegularFile(FileNames.path(file))) {
+                long start = channel.position();
+                importer.check(new JsonSource(in), progress);
+                channel.position(start);
+            }
+            return in;
+        }
+
+        /** Reports how far a failed import came, and returns the exit code. */
+        private int stopped(boolean isInvalid) {
+            if (!importer.mayHaveWritten()) {
+                kv.err().println("kv: nothing was imported");
+                return isInvalid ? Kv.REFUSED : Kv.NOT_DONE;
+            }
+            kv.err()
+                    .println("kv: the import is incomplete, after at least " + keys(importer.imported())
+                            + "; it is safe to run it again");
+            return isInvalid ? Kv.REFUSED : Kv.UNKNOWN;
+        }
+
+        private void printSummary(long elapsedMillis) {
+            Collection<Skipped.Reason> skipped = source.skipped().reasons();
+            if (source instanceof JsonSource json && json.lacksValues()) {
+                kv.err()
+                        .println(
+                                "kv: all values from etcd are empty; if etcdctl ran with --keys-only, repeat without it");
+            }
+            if (kv.format() == Kv.Format.JSON) {
+                Answers.printJson(kv.out(), json -> {
+                    json.writeNumberField("imported", importer.imported());
+                    json.writeObjectFieldStart("skipped");
+                    for (Skipped.Reason reason : skipped) {
+                        json.writeNumberField(reason.name(), reason.keys());
+                    }
+                    json.writeEndObject();
+                    json.writeNumberField("elapsedMillis", elapsedMillis);
+                });
+                return;
+            }
+            kv.out().printf(Locale.ROOT, "imported %s in %.1f s%n", keys(importer.imported()), elapsedMillis / 1e3);
+            for (Skipped.Reason reason : skipped) {
+                kv.out()
+                        .println("skipped " + keys(reason.keys()) + " " + reason.explanation()
+                                + (reason.keys() == 1 ? ": " : ", such as ") + reason.example());
+            }
+        }
+
+        private static String keys(long count) {
+            return String.format(Locale.ROOT, count == 1 ? "%d key" : "%,d keys", count);
+        }
+    }
+}

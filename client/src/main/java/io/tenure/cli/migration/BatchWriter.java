@@ -1,0 +1,195 @@
+package io.tenure.cli.migration;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import io.tenure.client.Transaction;
+import io.tenure.client.WriteResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes keys in pipelined transactions. Concurrent requests have no order, so a key is never in two of them: that is why the last
+ * entry for a key wins, even through retries. One thread uses it, and must not add to it after an exception.
+ */
+final class BatchWriter {
+    /** Batches are small, so that the writes of other clients do not wait long behind them. */
+    private static final int BATCH_KEYS_MAX = 500;
+
+    private static final int BATCH_BYTES_MAX = 128 << 10;
+    private static final int IN_FLIGHT_KEYS_MAX = 8 * BATCH_KEYS_MAX;
+    private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
+
+    /** A request in flight, and the number of requests that had succeeded when it was sent. */
+    private record Batch(List<Entry> entries, CompletableFuture<WriteResult> result, long successesBefore) {}
+
+    private final TenureClient client;
+    private final Map<ByteString, Entry> unsent = new LinkedHashMap<>();
+    private final Deque<Batch> inFlight = new ArrayDeque<>();
+    private final Set<ByteString> inFlightKeys = new HashSet<>();
+    private final AtomicLong successes = new AtomicLong();
+    private long unsentBytes;
+    private long inFlightBytes;
+    /** Shrinks until the cluster accepts the batches, because the SDK does not report the cluster's limits. */
+    private long batchBytesMax = BATCH_BYTES_MAX;
+
+    private long added;
+    private long written;
+    private boolean isAnyOutcomeUnknown;
+
+    BatchWriter(TenureClient client) {
+        this.client = client;
+    }
+
+    /** Blocks while too much is in flight. */
+    void add(Entry entry) throws InvalidInputException {
+        if (unsent.size() == BATCH_KEYS_MAX || unsentBytes + entry.bytes() > batchBytesMax) {
+            sendUnsent();
+        }
+        Entry replaced = unsent.put(entry.key(), entry);
+        unsentBytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
+        added++;
+    }
+
+    /** Returns when all entries are written. */
+    void finish() throws InvalidInputException {
+        sendUnsent();
+        while (!inFlight.isEmpty()) {
+            awaitOldest();
+        }
+        written = added; // This includes the entries that a later one replaced before they were sent.
+    }
+
+    /** The number of entries that are certainly written. */
+    long written() {
+        return written;
+    }
+
+    boolean mayHaveWritten() {
+        return written > 0 || isAnyOutcomeUnknown;
+    }
+
+    private void sendUnsent() throws InvalidInputException {
+        while (!inFlight.isEmpty()
+                && (inFlightKeys.size() + unsent.size() > IN_FLIGHT_KEYS_MAX
+                        || inFlightBytes + unsentBytes > IN_FLIGHT_BYTES_MAX
+                        || unsent.keySet().stream().anyMatch(inFlightKeys::contains))) {
+            awaitOldest();
+        }
+        inFlightKeys.addAll(unsent.keySet());
+        inFlightBytes += unsentBytes;
+        sendInBatches(unsent.values());
+        unsent.clear();
+        unsentBytes = 0;
+    }
+
+    private void sendInBatches(Collection<Entry> entries) {
+        List<Entry> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Entry entry : entries) {
+            if (!batch.isEmpty() && bytes + entry.bytes() > batchBytesMax) {
+                inFlight.add(track(batch, send(batch)));
+                batch = new ArrayList<>();
+                bytes = 0;
+            }
+            batch.add(entry);
+            bytes += entry.bytes();
+        }
+        if (!batch.isEmpty()) {
+            inFlight.add(track(batch, send(batch)));
+        }
+    }
+
+    private CompletableFuture<WriteResult> send(List<Entry> entries) {
+        Entry first = entries.get(0);
+        // A cluster that is held at format 1 accepts no transactions, but it accepts this.
+        return entries.size() == 1 && first.ttlMillis() == 0
+                ? client.setBytesAsync(first.key().toByteArray(), first.value().toByteArray())
+                : client.executeAsync(
+                        Transaction.of(entries.stream().map(Entry::step).toList()));
+    }
+
+    private Batch track(List<Entry> entries, CompletableFuture<WriteResult> result) {
+        long before = successes.get();
+        return new Batch(
+                entries,
+                result.thenApply(done -> {
+                    successes.incrementAndGet();
+                    return done;
+                }),
+                before);
+    }
+
+    private void awaitOldest() throws InvalidInputException {
+        Batch batch = inFlight.remove();
+        List<Entry> entries = batch.entries();
+        TenureException failure = await(batch);
+        if (failure == null) {
+            entries.forEach(entry -> inFlightKeys.remove(entry.key()));
+            inFlightBytes -= bytes(entries);
+        } else if (failure instanceof InvalidRequestException) {
+            if (entries.size() == 1) {
+                giveUp(failure);
+                throw rejected(entries.get(0), failure);
+            }
+            batchBytesMax = Math.min(batchBytesMax, bytes(entries) / 2);
+            sendInBatches(entries);
+        } else if (successes.get() > batch.successesBefore()) {
+            // The cluster worked during this request's time limit, some of which it may have spent behind our other
+            // requests.
+            inFlight.addFirst(track(entries, retry(entries, failure)));
+        } else {
+            giveUp(failure);
+            throw failure;
+        }
+    }
+
+    /** A new request ID would let a delayed copy of the old request overwrite a later entry for the same key. */
+    private CompletableFuture<WriteResult> retry(List<Entry> entries, TenureException failure) {
+        return failure instanceof OutcomeUnknownException unknown
+                ? unknown.requestId().map(client::askAsync).orElseGet(() -> CompletableFuture.failedFuture(failure))
+                : send(entries);
+    }
+
+    /** Waits for the other requests, so that the report of what was written is true. */
+    private void giveUp(TenureException failure) {
+        isAnyOutcomeUnknown |= failure instanceof OutcomeUnknownException;
+        while (!inFlight.isEmpty()) {
+            isAnyOutcomeUnknown |= await(inFlight.remove()) instanceof OutcomeUnknownException;
+        }
+    }
+
+    /** Returns why the batch failed, or null if it was written. */
+    private TenureException await(Batch batch) {
+        try {
+            batch.result().join();
+            written += batch.entries().size();
+            return null;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TenureException failure) {
+                return failure;
+            }
+            throw e;
+        }
+    }
+
+    private static long bytes(List<Entry> entries) {
+        return entries.stream().mapToLong(Entry::bytes).sum();
+    }
+
+    static InvalidInputException rejected(Entry entry, TenureException reason) {
+        return new InvalidInputException(entry.where() + ": the cluster rejects it: " + reason.getMessage(), reason);
+    }
+}

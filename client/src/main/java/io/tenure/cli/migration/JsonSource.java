@@ -1,0 +1,156 @@
+package io.tenure.cli.migration;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.util.List;
+
+/** Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl get -w json}. */
+public final class JsonSource implements Source {
+    private static final List<String> FIELDS = List.of("key", "keyBase64", "value", "valueBase64", "ttlMillis");
+    private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"1\"}";
+
+    /** The largest value in base64 fits. */
+    private static final int STRING_CHARS_MAX = Limits.VALUE_BYTES_MAX_HIGHEST / 2 * 3;
+
+    private static final JsonFactory PARSERS = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(STRING_CHARS_MAX)
+                    .build())
+            .build();
+
+    private final UnicodeReader text;
+    private final JsonParser json;
+    private final Skipped skipped = new Skipped();
+    /** Null outside the output of etcdctl. */
+    private EtcdResponse etcd;
+
+    private boolean lacksValues;
+    /** Where the object that is being read begins; 0 between objects. */
+    private int objectLine;
+
+    /** Reads from a stream, which the caller closes. */
+    public JsonSource(InputStream in) throws IOException {
+        text = new UnicodeReader(in);
+        json = PARSERS.createParser(text);
+    }
+
+    @Override
+    public Entry next() throws IOException {
+        try {
+            return read();
+        } catch (CharacterCodingException e) {
+            throw new InvalidInputException(
+                    "line " + json.currentLocation().getLineNr() + ": the text is not valid " + text.encoding()
+                            + "; save the file as UTF-8, and put binary data into 'keyBase64' or 'valueBase64'",
+                    e);
+        } catch (StreamConstraintsException e) {
+            throw new InvalidInputException(
+                    "line " + json.currentLocation().getLineNr()
+                            + ": the JSON is too long or too deeply nested; a value" + " can have at most "
+                            + Limits.VALUE_BYTES_MAX_HIGHEST + " bytes",
+                    e);
+        } catch (JsonProcessingException e) {
+            throw new InvalidInputException(syntaxError(e), e);
+        }
+    }
+
+    @Override
+    public Skipped skipped() {
+        return skipped;
+    }
+
+    /** Returns whether the input had output of etcdctl in which all values are empty, as they are with {@code --keys-only}. */
+    public boolean lacksValues() {
+        return lacksValues;
+    }
+
+    private Entry read() throws IOException {
+        while (true) {
+            if (etcd != null) {
+                Entry entry = etcd.next();
+                if (entry != null) {
+                    return entry;
+                }
+                lacksValues |= etcd.lacksValues();
+                etcd = null;
+            }
+            objectLine = 0;
+            if (!findObject()) {
+                return null;
+            }
+            objectLine = json.currentTokenLocation().getLineNr();
+            if (json.nextToken() == JsonToken.END_OBJECT || !EtcdResponse.FIELDS.contains(json.currentName())) {
+                return readEntry();
+            }
+            etcd = new EtcdResponse(json, skipped);
+        }
+    }
+
+    /** Moves to the start of the next object, into and out of arrays at the top level. Returns false at the end of the input. */
+    private boolean findObject() throws IOException {
+        for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+            if (token == JsonToken.START_OBJECT) {
+                return true;
+            }
+            boolean opensTopArray = token == JsonToken.START_ARRAY
+                    && json.getParsingContext().getParent().inRoot();
+            if (!opensTopArray && token != JsonToken.END_ARRAY) {
+                throw new InvalidInputException(JsonFields.at(json.currentTokenLocation()) + "found "
+                        + JsonFields.describe(json) + "; expected an object such as " + EXAMPLE);
+            }
+        }
+        return false;
+    }
+
+    private Entry readEntry() throws IOException {
+        JsonFields fields = new JsonFields(json, FIELDS);
+        ByteString key = null;
+        ByteString value = null;
+        long ttlMillis = 0;
+        for (String name = fields.current(); name != null; name = fields.next()) {
+            switch (name) {
+                case "key", "keyBase64" -> key = readBytes(fields, name, "key", key);
+                case "value", "valueBase64" -> value = readBytes(fields, name, "value", value);
+                default -> ttlMillis = fields.ttlMillis();
+            }
+        }
+        if (key == null || value == null) {
+            throw new InvalidInputException("line " + objectLine + ": the field '" + (key == null ? "key" : "value")
+                    + "' is missing; expected an object such as " + EXAMPLE);
+        }
+        return JsonFields.withinLimits(new Entry(key, value, ttlMillis, objectLine));
+    }
+
+    private static ByteString readBytes(JsonFields fields, String name, String textName, ByteString earlier)
+            throws IOException {
+        if (earlier != null) {
+            throw fields.invalid("the object has both '" + textName + "' and '" + textName + "Base64'; remove one");
+        }
+        return name.equals(textName) ? fields.text() : fields.base64();
+    }
+
+    private String syntaxError(JsonProcessingException error) {
+        String message = error.getOriginalMessage();
+        int line = json.currentLocation().getLineNr();
+        if (message.startsWith("Unexpected end-of-input")) {
+            return "line " + (objectLine == 0 ? line : objectLine) + ": the input ends inside "
+                    + (objectLine == 0 ? "an array" : "the object that begins here") + "; it may be truncated";
+        }
+        // The rest of Jackson's message is advice for programmers.
+        String problem = message.replaceFirst("(?s)(: enable `| \\(not recognized as| \\(for \\w+ starting).*", "");
+        return JsonFields.at(error.getLocation() == null ? json.currentLocation() : error.getLocation())
+                + "invalid JSON"
+                + (objectLine == 0 || objectLine == line ? "" : " in the object that begins on line " + objectLine)
+                + ": " + OneLine.of(problem, Limits.REASON_CHARS_MAX) + "; expected objects such as " + EXAMPLE;
+    }
+}

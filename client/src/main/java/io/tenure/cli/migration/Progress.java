@@ -1,0 +1,86 @@
+package io.tenure.cli.migration;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** A line on a terminal that counts keys, and that {@link #close} erases. One thread uses it. */
+public final class Progress implements AutoCloseable {
+    /** For {@link #show}. */
+    static final long TOTAL_UNKNOWN = -1;
+
+    private static final long INTERVAL_NANOS = 250_000_000;
+
+    private final PrintWriter err;
+    private final BooleanSupplier terminalCheck;
+    private final LongSupplier clockNanos;
+    private long shownNanos;
+    /** Null until the first line is due, so that a short command does not pay for the check. */
+    private Boolean isTerminal;
+
+    private int width;
+
+    Progress(PrintWriter err, BooleanSupplier terminalCheck, LongSupplier clockNanos) {
+        this.err = err;
+        this.terminalCheck = terminalCheck;
+        this.clockNanos = clockNanos;
+        shownNanos = clockNanos.getAsLong();
+    }
+
+    /** Prints to {@code err} if standard error is a terminal. */
+    public static Progress ofImport(PrintWriter err) {
+        return new Progress(err, () -> succeeds("test -t 2"), System::nanoTime);
+    }
+
+    /** Prints to {@code err} if standard error is a terminal, unless the keys go to a terminal too. */
+    public static Progress ofExport(PrintWriter err) {
+        return new Progress(err, () -> succeeds("test -t 2 && ! test -t 1"), System::nanoTime);
+    }
+
+    /** Java can only report whether standard input and output are both terminals, so a shell is asked. */
+    private static boolean succeeds(String test) {
+        try {
+            return new ProcessBuilder("/bin/sh", "-c", test)
+                            .redirectOutput(Redirect.INHERIT)
+                            .redirectError(Redirect.INHERIT)
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException noShell) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    void show(String verb, long keys, long total) {
+        long nowNanos = clockNanos.getAsLong();
+        if (nowNanos - shownNanos < INTERVAL_NANOS) {
+            return;
+        }
+        shownNanos = nowNanos;
+        if (isTerminal == null) {
+            isTerminal = terminalCheck.getAsBoolean();
+        }
+        if (isTerminal) {
+            String line = total <= 0
+                    ? String.format(Locale.ROOT, "%s %,d keys", verb, keys)
+                    : String.format(Locale.ROOT, "%s %,d of %,d keys (%d%%)", verb, keys, total, 100 * keys / total);
+            width = Math.max(width, line.length());
+            err.print('\r' + line + " ".repeat(width - line.length()));
+            err.flush();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (width > 0) {
+            err.print('\r' + " ".repeat(width) + '\r');
+            err.flush();
+        }
+    }
+}

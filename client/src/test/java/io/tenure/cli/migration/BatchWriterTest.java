@@ -1,0 +1,101 @@
+package io.tenure.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.FakeCluster;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.TenureClient;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The order, retries and memory of an import, against a cluster that delays chosen requests. */
+@Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
+class BatchWriterTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    private final FakeCluster cluster = new FakeCluster(1);
+    private final TenureClient client =
+            TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT));
+    private final BatchWriter writer = new BatchWriter(client);
+    private final Map<String, String> store = new ConcurrentHashMap<>();
+    private final Set<Long> requestNumbers = ConcurrentHashMap.newKeySet();
+
+    @AfterEach
+    void close() {
+        client.close();
+        cluster.close();
+    }
+
+    private void respondUnknownWhile(Predicate<TransactionRequest> isDelayed) {
+        cluster.script = (node, request) -> {
+            if (!request.hasTransaction()) {
+                return null;
+            }
+            TransactionRequest transaction = request.getTransaction();
+            requestNumbers.add(transaction.getNumber());
+            if (isDelayed.test(transaction)) {
+                return ClientReply.newBuilder().setOutcome(Outcome.UNKNOWN);
+            }
+            transaction
+                    .getStepsList()
+                    .forEach(step -> store.put(
+                            step.getKey().toStringUtf8(), step.getValue().toStringUtf8()));
+            return ClientReply.newBuilder()
+                    .setOutcome(Outcome.DONE)
+                    .setTransaction(TransactionReply.newBuilder().setHeld(true).setSettled(true));
+        };
+    }
+
+    private void add(int keys, String value) throws InvalidInputException {
+        for (int i = 0; i < keys; i++) {
+            writer.add(new Entry(ByteString.copyFromUtf8("k" + i), ByteString.copyFromUtf8(value), 0, i + 1));
+        }
+    }
+
+    @Test
+    void theLastEntryWinsAlthoughAnEarlierRequestIsRetried() throws InvalidInputException {
+        AtomicInteger delays = new AtomicInteger(2);
+        respondUnknownWhile(request -> request.getNumber() == 1 && delays.getAndDecrement() > 0);
+        add(1000, "old");
+        add(1000, "new");
+        writer.finish();
+        assertThat(store).hasSize(1000).doesNotContainValue("old");
+        assertThat(writer.written()).isEqualTo(2000);
+    }
+
+    @Test
+    void aRequestThatTimesOutWhileOthersSucceedIsRetriedWithItsRequestId() throws InvalidInputException {
+        long endNanos = System.nanoTime() + TIMEOUT.plusSeconds(1).toNanos();
+        respondUnknownWhile(request -> request.getNumber() == 1 && System.nanoTime() - endNanos < 0);
+        add(1000, "v");
+        writer.finish();
+        assertThat(store).hasSize(1000);
+        assertThat(requestNumbers).containsOnly(1L, 2L);
+    }
+
+    @Test
+    void aStalledClusterStopsTheReadingAndThenTheImport() {
+        respondUnknownWhile(request -> true);
+        assertThatThrownBy(() -> add(100_000, "v")).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(requestNumbers).hasSizeBetween(1, 8);
+        assertThat(writer.written()).isZero();
+        assertThat(writer.mayHaveWritten()).isTrue();
+    }
+}

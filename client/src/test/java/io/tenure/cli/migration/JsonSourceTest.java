@@ -1,0 +1,159 @@
+package io.tenure.cli.migration;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.protocol.Limits;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The files that {@code kv import} reads, and its errors for the others. In the inputs, a backtick stands for a double quote. */
+class JsonSourceTest {
+    private static final String FIRST = "{`key`:`a`,`value`:`ü😀`}";
+    private static final String SECOND = "{`ttlMillis`:5,`keyBase64`:`Yg==`,`value`:``}";
+    private static final String ETCD_HEADER = "{`header`:{`cluster_id`:16128400632968936350,`revision`:6}";
+
+    private JsonSource source;
+
+    private List<String> read(byte[] input) throws IOException {
+        source = new JsonSource(new ByteArrayInputStream(input));
+        List<String> entries = new ArrayList<>();
+        for (Entry entry = source.next(); entry != null; entry = source.next()) {
+            entries.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + "/" + entry.ttlMillis());
+        }
+        return entries;
+    }
+
+    private List<String> read(String input) throws IOException {
+        return read(bytes(input, UTF_8));
+    }
+
+    private static byte[] bytes(String input, Charset charset) {
+        return input.replace('`', '"').getBytes(charset);
+    }
+
+    private void assertRefused(byte[] input, String... messageParts) {
+        assertThatThrownBy(() -> read(input))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContainingAll(messageParts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                FIRST + "\n" + SECOND + "\n",
+                FIRST + "\r\n" + SECOND,
+                "\n\n" + FIRST + "\r \r\t" + SECOND + "\n\n",
+                "[" + FIRST + "," + SECOND + "]",
+                "[\n  {\n    `key`: `a`,\n    `value`: `\\u00fc\\ud83d\\ude00`,\n    `ttlMillis`: null\n  },\n" + SECOND
+                        + "\n]\n"
+            })
+    void everyLayoutAndEncodingIsReadAlike(String text) throws IOException {
+        for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+            for (String mark : List.of("", "\uFEFF")) {
+                assertThat(read(bytes(mark + text, Charset.forName(encoding))))
+                        .as(encoding)
+                        .containsExactly("a=ü😀/0", "b=/5");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\uFEFF", "[]", ETCD_HEADER + "}"})
+    void anEmptyInputHasNoKeys(String text) throws IOException {
+        assertThat(read(text)).isEmpty();
+        assertThat(source.lacksValues()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            {`key`:`a`,`value`:1}                         | 'value' is the number 1; it must be a string
+            {`key`:null,`value`:`1`}                      | 'key' is null; it must be a string
+            {`key`:`a`,`value`:{}}                        | 'value' is an object; it must be a string
+            {`key`:`a`}                                   | the field 'value' is missing
+            {}                                            | the field 'key' is missing
+            {`key`:`a`,`value`:`1`,`ttl`:5}               | unknown field 'ttl'; the fields are key, keyBase64, value, valueBase64, ttlMillis
+            {`key`:`a`,`value`:`1`,`revision`:5}          | Use 'kv export' instead of 'kv scan'
+            {`key`:`a`,`key`:`b`,`value`:`1`}             | the field 'key' appears twice
+            {`key`:`a`,`keyBase64`:`YQ==`,`value`:`1`}    | both 'key' and 'keyBase64'
+            {`key`:`a`,`value`:`\\ud83d`}                 | lone surrogate \\ud83d
+            {`key`:`\\ude00\\ud83d`,`value`:``}           | lone surrogate \\ude00
+            {`key`:`a`,`valueBase64`:`a b`}               | 'valueBase64' is not base64
+            {`key`:`a`,`value`:``,`ttlMillis`:0}          | 'ttlMillis' is the number 0; it must be an integer from 1 to
+            {`key`:`a`,`value`:``,`ttlMillis`:1.5}        | 'ttlMillis' is the number 1.5
+            {`key`:`a`,`value`:``,`ttlMillis`:`5`}        | 'ttlMillis' is a string
+            {`key`:`a`,`value`:``,`ttlMillis`:3155760000001} | (100 years)
+            {`key`:`a`,`value`:``,`ttlMillis`:99999999999999999999} | (100 years)
+            {`key`:`a`,`value`:`1                         | it may be truncated
+            [{`key`:`a`,`value`:`1`}                      | the input ends inside an array
+            [{`key`:`a`,`value`:`1`},                     | the input ends inside an array
+            [[]]                                          | found an array; expected an object
+            `a`                                           | found a string; expected an object
+            key,value                                     | invalid JSON
+            {`kvs`:[{`key`:`YQ==`}],`more`:true}          | run it without --limit
+            {`header`:{},`count`:3}                       | run it without --count-only
+            {`kvs`:[{`key`:`YQ==`,`ttl`:1}]}              | unknown field 'ttl'
+            {`kvs`:[{`value`:`YQ==`}]}                    | the field 'key' is missing
+            {`kvs`:[1]}                                   | it must contain only objects
+            """)
+    void aBadLineIsNamedWithItsCause(String line, String cause) {
+        assertRefused(bytes(FIRST + "\r\n\r\n" + line, UTF_8), "line 3", cause);
+    }
+
+    @Test
+    void anUnclosedObjectIsNamedAlthoughTheErrorShowsOnTheNextLine() {
+        assertRefused(bytes("{`key`:`a`\n" + FIRST, UTF_8), "in the object that begins on line 1");
+    }
+
+    /** Latin-1, an overlong encoding, and an encoded surrogate. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fc", "c080", "eda080"})
+    void invalidUtf8IsRefusedOnItsLine(String hex) {
+        String bad = new String(HexFormat.of().parseHex(hex), ISO_8859_1);
+        String good = "{`key`:`a`,`value`:`1`}\n".repeat(5000);
+        assertRefused(
+                bytes(good + "{`key`:`" + bad + "`,`value`:``}\n" + good, ISO_8859_1), "line 5001:", "not valid UTF-8");
+    }
+
+    @Test
+    void otherKindsOfFilesAreRecognized() {
+        assertRefused(HexFormat.of().parseHex("1f8b0800"), "compressed");
+        assertRefused(bytes("REDIS0011", UTF_8), "--from-redis");
+    }
+
+    @Test
+    void theLargestValueIsReadAndLargerOnesAreNot() throws IOException {
+        String largest = Base64.getEncoder().encodeToString(new byte[Limits.VALUE_BYTES_MAX_HIGHEST]);
+        assertThat(read("{`key`:``,`valueBase64`:`" + largest + "`}")).hasSize(1);
+        assertRefused(bytes("{`key`:``,`value`:`" + largest + "`}", UTF_8), "line 1", "at most 8388608");
+        assertRefused(bytes("\n{`key`:``,`value`:`" + largest + largest, UTF_8), "line 2", "at most 8388608");
+        assertRefused(bytes("{`key`:`" + "k".repeat(4097) + "`,`value`:``}", UTF_8), "line 1", "at most 4096");
+    }
+
+    @Test
+    void etcdKeysWithALeaseAreSkippedAndAnOmittedValueIsEmpty() throws IOException {
+        String revisions = "`create_revision`:2,`mod_revision`:2,`version`:1";
+        assertThat(read(ETCD_HEADER + ",`kvs`:[{`key`:`YQ==`," + revisions + ",`value`:`MQ==`},{`key`:`Yg==`,"
+                        + revisions + "},{`key`:`Yw==`," + revisions
+                        + ",`value`:`eA==`,`lease`:389740262732000522}],`count`:3}\n"))
+                .containsExactly("a=1/0", "b=/0");
+        assertThat(source.skipped().reasons())
+                .extracting(reason -> reason.name() + reason.keys() + reason.example())
+                .containsExactly("lease1'c'");
+        assertThat(source.lacksValues()).isFalse();
+
+        assertThat(read("{`count`:1,`kvs`:[{`key`:`YQ==`}]}")).containsExactly("a=/0");
+        assertThat(source.lacksValues()).isTrue();
+    }
+}
