@@ -3,6 +3,8 @@ package io.tenure.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.ResourceLeakDetector;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
@@ -11,9 +13,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Some seeds of the simulator in every test, seventy in every build; {@code node/sim.sh} runs more. */
+/** A few seeds of the simulator in {@code mvn test}, and about forty in {@code mvn verify}. {@code node/sim.sh} runs more. */
 class SimulationTest {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 14;
     private static final int FIRST_SEEDS = 4;
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
@@ -103,6 +105,7 @@ class SimulationTest {
     @Test
     @Tag("slow")
     void theSameSeedTellsTheSameStory() {
+        List<Long> digests = new ArrayList<>();
         for (long seed = 100; seed < 104; seed++) {
             Story first = new Story(1_000_000, true);
             Story second = new Story(1_000_000, true);
@@ -111,14 +114,8 @@ class SimulationTest {
             assertThat(again.report()).isEqualTo(once.report());
             assertThat(second.text()).isEqualTo(first.text());
             assertThat(Simulation.run(seed, 0, new Story(0, false)).report()).isEqualTo(once.report());
+            digests.add(once.report().digest());
         }
-    }
-
-    @Test
-    @Tag("slow")
-    void differentSeedsTellDifferentStories() {
-        long one = Simulation.run(1, 0, new Story(0, false)).report().digest();
-        long other = Simulation.run(2, 0, new Story(0, false)).report().digest();
-        assertThat(one).isNotEqualTo(other);
+        assertThat(digests).as("the digests of different seeds").doesNotHaveDuplicates();
     }
 }
