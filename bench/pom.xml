@@ -109,6 +109,10 @@
               <includes>
                 <include>**/*IT.java</include>
               </includes>
+              <!-- These tests spend half of their time waiting for timers and processes. -->
+              <forkCount>3</forkCount>
+              <!-- The longest tests are in the package deploy. If one of them came last, it would run alone. -->
+              <runOrder>alphabetical</runOrder>
             </configuration>
           </execution>
         </executions>

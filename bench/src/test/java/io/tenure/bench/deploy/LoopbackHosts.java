@@ -2,6 +2,7 @@ package io.tenure.bench.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.transport.FreePorts;
@@ -23,14 +24,17 @@ final class LoopbackHosts implements AutoCloseable {
     private final Path scratch;
     private final List<LoopbackHost> hosts = new ArrayList<>();
     private final int basePort = FreePorts.findBase(List.of(100, 101, 102, 200, 201, 202));
+    private final String javaHome;
     private int runs;
 
     /** Starts them, below {@code scratch}. */
     LoopbackHosts(Path scratch) throws IOException, InterruptedException {
         this.scratch = scratch;
+        javaHome = ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.BENCH);
         List<Integer> ports = FreePorts.find(COUNT);
         for (int i = 0; i < COUNT; i++) {
             hosts.add(new LoopbackHost(folder().resolve(Integer.toString(i)), ports.get(i)));
+            hosts.get(i).provide("java", ClassArchive.javaScript(ClassArchive.values()));
             hosts.get(i).start();
         }
     }
@@ -95,6 +99,7 @@ final class LoopbackHosts implements AutoCloseable {
     Shell run(String line, Map<String, String> more) throws IOException, InterruptedException {
         Map<String, String> environment = new HashMap<>(more);
         environment.put("repo", Readme.ROOT.toString());
+        environment.put("JAVA_HOME", javaHome);
         environment.put("SSH_AUTH_SOCK", ""); // the agent of whoever runs this test has no part in it
         Path out = scratch.resolve("out-" + runs++);
         return Shell.run(scratch, out, environment, List.of("bash", "-c", line));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.bench.fault.scenarios.AssignmentScenarios;
 import io.tenure.bench.fault.scenarios.Scenario;
 import io.tenure.bench.fault.scenarios.Timing;
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.ProcessCluster;
@@ -27,11 +28,12 @@ final class AssignmentScenariosIT {
     @BeforeEach
     void prepare() throws Exception {
         cluster = new ProcessCluster(new ClusterPlan(
-                AssignmentScenarios.NODES,
-                ClusterPlan.nodeJarOfThisBuild(),
-                folder,
-                Timing.SHORT.settings(),
-                JvmOptions.SHORT_LIVED));
+                        AssignmentScenarios.NODES,
+                        ClusterPlan.nodeJarOfThisBuild(),
+                        folder,
+                        Timing.SHORT.settings(),
+                        JvmOptions.SHORT_LIVED)
+                .withJvmOption(ClassArchive.NODE.option()));
         scenarios = new AssignmentScenarios(cluster, Timing.SHORT);
     }
 

@@ -2,6 +2,7 @@ package io.tenure.bench.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ final class BigDataIT {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar bigdata --keys 40000 --value-size 2000"
                         + " --seconds 2 --rate 1000 --wiped-rate 100 --log 1 --profile geo"
-                        + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data "
+                        + " --jvm-options '" + nodeOptions() + "' --data "
                         + scratch.resolve("data");
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
@@ -37,12 +38,18 @@ final class BigDataIT {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar ranges --keys 5000 --watchers 20 --rate 500"
                         + " --seconds 0.3 --rounds 1 --warmup 0 --nodes 1"
-                        + " --jvm-options '-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch' --data "
+                        + " --jvm-options '" + nodeOptions() + "' --data "
                         + scratch.resolve("data");
         Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
         assertThat(run.exitCode()).as(run.output()).isZero();
         assertThat(run.output())
                 .containsPattern("event p99 ms +median +(?!0.00)\\d")
                 .contains("until all are gone");
+    }
+
+    /** The path of the archive is relative, because the options are split at spaces. */
+    private static String nodeOptions() throws Exception {
+        return "-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch "
+                + ClassArchive.NODE.option().replace(Readme.ROOT + "/", "");
     }
 }

@@ -24,7 +24,8 @@ final class FullMemoryIT {
 
     @Test
     void whatTheHeapDoesNotHoldIsRefusedByName() throws Exception {
-        ClusterPlan plan = new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), HEAP);
+        ClusterPlan plan = new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), HEAP)
+                .withJvmOption(ClassArchive.NODE.option());
         try (ProcessCluster cluster = new ProcessCluster(plan)) {
             cluster.startAll();
             cluster.awaitLeader(PATIENCE);

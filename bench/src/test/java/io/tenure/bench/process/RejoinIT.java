@@ -30,7 +30,7 @@ final class RejoinIT {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ProcessCluster(ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "lan"));
+        cluster = new ProcessCluster(ClassArchive.plan(3, folder, "lan"));
         cluster.startAll();
         leader = cluster.awaitLeader(PATIENCE).id();
         node = (leader + 1) % 3;

@@ -44,8 +44,12 @@ final class SilentClientsIT {
 
     @Test
     void noNodeRunsOutOfMemory() throws Exception {
-        List<String> options =
-                List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+        List<String> options = List.of(
+                "-XX:+UseSerialGC",
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                ClassArchive.NODE.option(),
+                "-XX:+ExitOnOutOfMemoryError");
         ClusterPlan plan =
                 new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), options);
         AllPorts ports = new AllPorts(plan.nodes());

@@ -1,5 +1,6 @@
 package io.tenure.bench.readme;
 
+import io.tenure.bench.process.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,11 +36,13 @@ final class CommandLines {
     private static final String DATA = "assignment/";
 
     private final Path scratch;
+    private final String java;
     private final Map<List<String>, String> helps = new HashMap<>();
 
-    /** Prepares; {@code scratch} is a file to write to. */
-    CommandLines(Path scratch) {
-        this.scratch = scratch;
+    /** Prepares; {@code directory} is for temporary files. */
+    CommandLines(Path directory) throws IOException, InterruptedException {
+        java = ClassArchive.javaHome(directory, ClassArchive.values()) + "/bin/java";
+        scratch = directory.resolve("out");
     }
 
     /** What is wrong with it, variables before it aside; empty if nothing is. */
@@ -105,7 +108,7 @@ final class CommandLines {
         if (!helps.containsKey(command)) {
             List<String> question = new ArrayList<>(command);
             if (command.get(0).equals("java")) {
-                question.add(1, "-XX:TieredStopAtLevel=1");
+                question.set(0, java);
             }
             question.add("--help");
             helps.put(command, Shell.run(Readme.ROOT, scratch, question).output());

@@ -3,6 +3,7 @@ package io.tenure.bench.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenure.bench.process.ClassArchive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -64,7 +65,9 @@ final class ReadmeIT {
                     .as("ports in use by another program; the quick start needs all of %s", PORTS)
                     .isEmpty();
             try (ServerSocket taken = new ServerSocket(TAKEN_PORT, 1, InetAddress.getLoopbackAddress())) {
-                Shell shell = Shell.run(copy, scratch.resolve("out"), List.of("bash", "-e", "-c", script));
+                Map<String, String> java =
+                        Map.of("JAVA_HOME", ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.NODE));
+                Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
                 checkQuickStart(shell);
                 assertThat(shell.output())
                         .containsPattern("up.sh: warning: node 1: .*" + taken.getLocalPort() + ".*redis.clusterPort")

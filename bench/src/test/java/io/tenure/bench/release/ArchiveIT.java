@@ -193,6 +193,7 @@ final class ArchiveIT {
                     .redirectErrorStream(true)
                     .redirectOutput(scratch.resolve("demo.out").toFile());
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            builder.environment().put("TENURE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
             Process demo = builder.start();
             Path lastPid = scratch.resolve("tenure-demo/node_2.pid");
             Await.await(

@@ -2,6 +2,7 @@ package io.tenure.bench.fault.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
@@ -27,11 +28,12 @@ final class ChaosIT {
     @Test
     void nothingAcknowledgedIsLost() throws Exception {
         ClusterPlan cluster = new ClusterPlan(
-                3,
-                ClusterPlan.nodeJarOfThisBuild(),
-                folder,
-                List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
-                JvmOptions.SHORT_LIVED);
+                        3,
+                        ClusterPlan.nodeJarOfThisBuild(),
+                        folder,
+                        List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
+                        JvmOptions.SHORT_LIVED)
+                .withJvmOption(ClassArchive.NODE.option());
         ChaosPlan plan =
                 new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false)) {

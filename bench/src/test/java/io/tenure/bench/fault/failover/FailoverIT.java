@@ -2,6 +2,7 @@ package io.tenure.bench.fault.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.history.History;
 import io.tenure.history.Operation;
@@ -51,7 +52,7 @@ final class FailoverIT {
 
     /** Plays each as often as it says, one after the other on one cluster, and judges in the end what clients were told in all. */
     private Map<Scenario, Failover.Result> play(boolean withCuts, Map<Scenario, Integer> times) throws Exception {
-        ClusterPlan cluster = ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "lan");
+        ClusterPlan cluster = ClassArchive.plan(3, folder, "lan");
         Map<Scenario, Failover.Result> results = new EnumMap<>(Scenario.class);
         History told = new History();
         try (ProcessTestbed testbed = ProcessTestbed.start(cluster, withCuts)) {

@@ -3,6 +3,7 @@ package io.tenure.bench.fault.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import io.tenure.bench.process.NodeProcess;
@@ -35,7 +36,8 @@ final class RecipesIT {
     @Test
     void aFailoverCostsNothingAndWhoWasPausedIsRefused() throws Exception {
         ClusterPlan plan = new ClusterPlan(
-                3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: lan"), JvmOptions.SHORT_LIVED);
+                        3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: lan"), JvmOptions.SHORT_LIVED)
+                .withJvmOption(ClassArchive.NODE.option());
         try (ProcessCluster cluster = new ProcessCluster(plan);
                 TenureClient client = TenureClient.connect(
                         ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));

@@ -2,6 +2,7 @@ package io.tenure.bench.fault.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
@@ -17,8 +18,9 @@ final class TransactionsIT {
     void clientsAreToldTheTruthThoughAnswersAndALeaderAreLost(@TempDir Path folder) throws Exception {
         List<String> settings = new ArrayList<>(Trial.SETTINGS);
         settings.add("profile: lan");
-        ClusterPlan plan =
-                new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, settings, JvmOptions.SHORT_LIVED);
+        ClusterPlan plan = new ClusterPlan(
+                        3, ClusterPlan.nodeJarOfThisBuild(), folder, settings, JvmOptions.SHORT_LIVED)
+                .withJvmOption(ClassArchive.NODE.option());
         List<String> said = new ArrayList<>();
         assertThat(Trial.run(plan, new Trial.Goal(200, 1, Duration.ZERO), said::add))
                 .isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import java.io.File;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ final class RedisComparisonIT {
     void everyFigureIsMeasuredAndReported() throws Exception {
         boolean hasRedis = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, REDIS)));
-        ClusterPlan tenure = ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "lan");
+        ClusterPlan tenure = ClassArchive.plan(3, folder, "lan");
         RedisComparison.Plan plan =
                 new RedisComparison.Plan(tenure, REDIS, RedisServers.Fsync.ALWAYS, 1000, 1, 0.1, 0, 0.1);
 

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.api.redis.RespClient;
 import io.tenure.bench.measure.redis.Caller.Answer;
 import io.tenure.bench.process.Await;
-import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.history.History;
 import io.tenure.history.Linearizability;
 import io.tenure.history.Operation;
-import io.tenure.history.Operation.Kind;
 import io.tenure.history.Operation.Outcome;
 import io.tenure.history.Verdict;
 import java.io.IOException;
@@ -55,7 +54,7 @@ final class RedisFailoverIT {
     @BeforeEach
     void start() throws Exception {
         ports = new RedisPorts(NODES, id -> List.of("timeoutMillis: " + (id == SURVIVOR ? 25_000 : 200)));
-        cluster = new ProcessCluster(ClusterPlan.of(NODES, ClusterPlan.nodeJarOfThisBuild(), folder, "lan"), ports);
+        cluster = new ProcessCluster(ClassArchive.plan(NODES, folder, "lan"), ports);
         cluster.startAll();
         cluster.awaitLeader(PATIENCE);
     }
@@ -161,9 +160,6 @@ final class RedisFailoverIT {
         }
         Verdict verdict = Linearizability.STANDARD.check(history);
         assertThat(verdict.isGood()).as(verdict.toString()).isTrue();
-        System.out.println("SETs: " + history.count(Kind.WRITE, Outcome.OK) + " done, "
-                + history.count(Kind.WRITE, Outcome.FAIL) + " not done, " + history.count(Kind.WRITE, Outcome.UNKNOWN)
-                + " unknown; GETs: " + history.count(Kind.READ, Outcome.OK));
     }
 
     private void checkCounter(RespClient client, int id) throws IOException {
@@ -188,7 +184,6 @@ final class RedisFailoverIT {
         if (id == SURVIVOR) {
             assertThat(unknown).as(what).isZero();
         }
-        System.out.println(what);
     }
 
     /** Those of one node, or with -1 of all. */

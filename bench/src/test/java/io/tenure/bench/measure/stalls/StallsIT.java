@@ -2,6 +2,7 @@ package io.tenure.bench.measure.stalls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.bench.process.ClassArchive;
 import io.tenure.bench.process.ClusterPlan;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +20,13 @@ final class StallsIT {
 
     @Test
     void largeBinaryValuesAndCostlyPatternsDoNotHoldTheNetworkThread() throws Exception {
-        List<String> options =
-                List.of("-XX:+UseSerialGC", "-Xms384m", "-Xmx384m", "-XX:+AlwaysPreTouch", "-XX:TieredStopAtLevel=1");
+        List<String> options = List.of(
+                "-XX:+UseSerialGC",
+                "-Xms384m",
+                "-Xmx384m",
+                "-XX:+AlwaysPreTouch",
+                "-XX:TieredStopAtLevel=1",
+                ClassArchive.NODE.option());
         try (Stalls stalls = new Stalls(
                 new ClusterPlan(3, ClusterPlan.nodeJarOfThisBuild(), folder, List.of("profile: geo"), options))) {
             stalls.start();
