@@ -15,8 +15,8 @@
 
   <properties>
     <main.class>io.tenure.server.cli.Main</main.class>
-    <!-- The simulator needs the second compiler, and room for whole worlds to die young. -->
-    <slow.jvm>-XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
+    <!-- The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's work. -->
+    <slow.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
   </properties>
 
   <dependencies>
