@@ -161,7 +161,11 @@ public enum ClassArchive {
         ProcessCluster cluster = new ProcessCluster(
                 ClusterPlan.of(1, NODE.jar(), directory, "lan").withJvmOption(option), new AllPorts(1));
         cluster.startAll();
-        cluster.awaitLeader(PATIENCE);
+        Await.await(
+                PATIENCE,
+                () -> (cluster.leader().isPresent() || !cluster.isRunning(0)) ? Boolean.TRUE : null,
+                cluster::describe);
+        assertThat(cluster.isRunning(0)).as(cluster::describe).isTrue();
         return cluster;
     }
 
