@@ -290,7 +290,7 @@ listener() { # SETTING: prints HOST:PORT of the first node that has this listene
 }
 
 for id in "${ids[@]}"; do
-  sed -n "s/^[^ ]* WARN .*OptionalPorts: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
+  sed -n "s/^[^ ]* WARN .*Listeners: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
 done
 address="$(listener redis.port)"
 if [ -n "$address" ]; then

@@ -195,9 +195,9 @@ final class UpScriptTest {
                 case "$*" in
                   *-version) ;;
                   *node.jar*)
-                    echo 'T WARN  [t] OptionalPorts: no port 1; this node runs without that listener (redis.port)'
-                    echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:2 (redis.clusterPort)'
-                    echo 'T INFO  [t] OptionalPorts: listens on 127.0.0.1:3 (http.port)'
+                    echo 'T WARN  [t] Listeners: no port 1; this node runs without that listener (redis.port)'
+                    echo 'T INFO  [t] Listeners: listens on 127.0.0.1:2 (redis.clusterPort)'
+                    echo 'T INFO  [t] Listeners: listens on 127.0.0.1:3 (http.port)'
                     echo > SCRATCH/started; exec -a "java ${*: -4}" sleep 60 ;;
                   *status) if [ -e SCRATCH/asked ]; then echo 0 TABLE LEADER; else echo > SCRATCH/asked; exit 1; fi ;;
                 esac
