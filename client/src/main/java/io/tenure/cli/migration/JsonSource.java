@@ -146,11 +146,27 @@ public final class JsonSource implements Source {
             return "line " + (objectLine == 0 ? line : objectLine) + ": the input ends inside "
                     + (objectLine == 0 ? "an array" : "the object that begins here") + "; it may be truncated";
         }
-        // The rest of Jackson's message is advice for programmers.
-        String problem = message.replaceFirst("(?s)(: enable `| \\(not recognized as| \\(for \\w+ starting).*", "");
         return JsonFields.at(error.getLocation() == null ? json.currentLocation() : error.getLocation())
                 + "invalid JSON"
                 + (objectLine == 0 || objectLine == line ? "" : " in the object that begins on line " + objectLine)
-                + ": " + OneLine.of(problem, Limits.REASON_CHARS_MAX) + "; expected objects such as " + EXAMPLE;
+                + ": " + inPlainWords(message) + "; expected objects such as " + EXAMPLE;
+    }
+
+    private static String inPlainWords(String jacksonMessage) {
+        if (jacksonMessage.contains("code 65279")) {
+            return "a byte order mark is allowed only at the start, so import joined files one by one";
+        }
+        if (jacksonMessage.startsWith("Unexpected character ('/'")) {
+            return "comments are not allowed";
+        }
+        if (jacksonMessage.startsWith("Unexpected character ('}' (code 125)): was expecting double-quote")) {
+            return "a comma is not allowed after the last field";
+        }
+        // The parts that are removed are advice for programmers, and a list of all JSON types.
+        return OneLine.of(
+                jacksonMessage.replaceFirst(
+                        "(?s)(: enable `| \\(for \\w+ starting|: expected a valid value|: was expecting \\(JSON).*",
+                        ""),
+                Limits.REASON_CHARS_MAX);
     }
 }

@@ -100,7 +100,10 @@ class JsonSourceTest {
             [{`key`:`a`,`value`:`1`},                     | the input ends inside an array
             [[]]                                          | found an array; expected an object
             `a`                                           | found a string; expected an object
-            key,value                                     | invalid JSON
+            key,value                                     | invalid JSON: Unrecognized token 'key'; expected objects such as
+            {`key`:`a`,`value`:`1`,}                      | a comma is not allowed after the last field
+            // a comment                                  | comments are not allowed
+            \uFEFF{`key`:`a`,`value`:`1`}                 | a byte order mark is allowed only at the start
             {`kvs`:[{`key`:`YQ==`}],`more`:true}          | run it without --limit
             {`header`:{},`count`:3}                       | run it without --count-only
             {`kvs`:[{`key`:`YQ==`,`ttl`:1}]}              | unknown field 'ttl'
