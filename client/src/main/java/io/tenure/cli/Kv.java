@@ -50,6 +50,8 @@ public final class Kv implements Callable<Integer> {
     static final int UNKNOWN = 3;
     static final int CONDITION_FAILED = 4;
 
+    private static final Duration LONG_COMMAND_TIMEOUT = Duration.ofSeconds(30);
+
     /** How results are printed. */
     enum Format {
         TEXT,
@@ -200,6 +202,21 @@ public final class Kv implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(parser, e.getMessage(), e);
         }
+    }
+
+    /**
+     * Returns a client for a command of many requests, which one stall of the cluster should not end. Unless the user has set the
+     * timeout, it waits longer, but only after the cluster has responded once: a wrong address is still reported quickly.
+     */
+    TenureClient clientForLongCommand() {
+        ParseResult parsed = parser.getParseResult();
+        if (isInShell()
+                || parsed.hasMatchedOption("--timeout")
+                || parsed.subcommand().hasMatchedOption("--timeout")) {
+            return client();
+        }
+        client().getBytes(new byte[0]);
+        return connection.client(cluster, LONG_COMMAND_TIMEOUT);
     }
 
     /** Makes the current global options the defaults of all later commands. */

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -28,6 +29,11 @@ import picocli.CommandLine.Parameters;
 /** {@code kv export} and {@code kv import}: their options, reports and exit codes. */
 final class MigrationCommands {
     private MigrationCommands() {}
+
+    /** The outcome of the one request that failed would contradict that of the whole command, so it is left out. */
+    private static String reason(TenureException failure) {
+        return failure.getMessage().replaceFirst("^(not done|outcome unknown): ", "");
+    }
 
     @Command(
             name = "export",
@@ -53,9 +59,9 @@ final class MigrationCommands {
         public Integer call() throws IOException {
             KeyRange range = keys.range(new Spelling());
             try (Progress progress = Progress.ofExport(kv.err())) {
-                new Exporter(kv.client(), kv.out()).run(range, progress);
+                new Exporter(kv.clientForLongCommand(), kv.out()).run(range, progress);
             } catch (TenureException e) {
-                kv.printError(INCOMPLETE + e.getMessage());
+                kv.printError(INCOMPLETE + reason(e));
                 return e instanceof InvalidRequestException ? Kv.REFUSED : Kv.NOT_DONE;
             }
             if (kv.out().isWritable()) {
@@ -107,10 +113,11 @@ final class MigrationCommands {
         public Integer call() throws IOException {
             checkUsage();
             RedisUrl redis = redisUrl == null ? null : RedisUrl.parse(redisUrl);
-            importer = new Importer(kv.client());
             long startNanos = System.nanoTime();
             try (SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
-                int code = run(redis, channel);
+                Duration redisTimeout = kv.client().options().timeout();
+                importer = new Importer(kv.clientForLongCommand());
+                int code = run(redis == null ? null : new RedisSource(redis, redisTimeout), channel);
                 kv.recordWrite(importer.mayHaveWritten());
                 if (code == Kv.DONE) {
                     printSummary((System.nanoTime() - startNanos) / 1_000_000);
@@ -139,7 +146,7 @@ final class MigrationCommands {
             return ValueFile.STANDARD_INPUT.equals(file);
         }
 
-        private int run(RedisUrl redis, SeekableByteChannel channel) {
+        private int run(RedisSource redis, SeekableByteChannel channel) {
             try (Progress progress = Progress.ofImport(kv.err())) {
                 if (redis != null) {
                     copyRedis(redis, progress);
@@ -149,7 +156,7 @@ final class MigrationCommands {
                 }
                 return Kv.DONE;
             } catch (TenureException e) {
-                kv.printError(e.getMessage());
+                kv.printError(reason(e));
                 return stopped(false);
             } catch (IOException e) {
                 String name = isStandardInput() ? "standard input" : file;
@@ -158,8 +165,8 @@ final class MigrationCommands {
             }
         }
 
-        private void copyRedis(RedisUrl url, Progress progress) throws IOException {
-            try (RedisSource redis = new RedisSource(url, kv.client().options().timeout())) {
+        private void copyRedis(RedisSource redis, Progress progress) throws IOException {
+            try (redis) {
                 redis.open(kv.variable(RedisUrl.PASSWORD_VARIABLE), isSingleNode);
                 source = redis;
                 importer.copy(redis, progress);

@@ -27,6 +27,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,18 @@ class KvTest {
         assertThat(kv("get", "a")).isZero();
         assertThat(bare("get", "a", "--cluster=" + cluster.addresses())).isZero();
         assertThat(bare("get", "--help")).isZero();
+    }
+
+    @Test
+    void anExportOutlastsAStallUnlessTheTimeoutIsSet() {
+        long endNanos = System.nanoTime() + Duration.ofSeconds(7).toNanos();
+        cluster.script = (node, request) -> request.hasScan()
+                ? ClientReply.newBuilder().setOutcome(System.nanoTime() - endNanos < 0 ? Outcome.BUSY : Outcome.DONE)
+                : null;
+        assertThat(kv("export", "--timeout", "100ms")).isEqualTo(2);
+        assertThat(kv("--timeout", "100ms", "export")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("kv: the export is incomplete: gave up");
+        assertThat(kv("export")).isZero();
     }
 
     @Test
