@@ -203,7 +203,7 @@ public final class Forwarder implements Stage {
         return at == RequestLogic.NEVER ? NEVER : startNanos + at;
     }
 
-    /** Ends what is under way, each with what is known of it. */
+    /** Completes each request in flight as not done or as unknown. */
     @Override
     public void onClose() {
         isClosed = true;
