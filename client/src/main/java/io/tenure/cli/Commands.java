@@ -36,6 +36,7 @@ final class Commands {
             new Group(
                     "Move data in and out",
                     List.of(
+                            new Entry("backup", BackupCommand.class),
                             new Entry("export", MigrationCommands.Export.class),
                             new Entry("import", MigrationCommands.Import.class))),
             new Group(

@@ -147,7 +147,7 @@ final class MigrationCommands {
         }
 
         private int run(RedisSource redis, SeekableByteChannel channel) {
-            try (Progress progress = Progress.ofImport(kv.err())) {
+            try (Progress progress = Progress.onStandardError(kv.err())) {
                 if (redis != null) {
                     copyRedis(redis, progress);
                 } else {

@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import io.tenure.cluster.ClusterView;
 import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
+import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.model.WritesDone;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -176,6 +178,7 @@ public final class ClientGateway implements Stage {
             case TRANSACTION -> onTransaction(client, request);
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
+            case BACKUP -> onBackup(client, id, request.getBackup());
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
         }
@@ -464,6 +467,14 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    private void onBackup(Client client, long id, BackupRequest backup) {
+        long ticket = take(client, id, Tickets.Kind.BACKUP);
+        if (ticket != Tickets.NONE) {
+            BackupRead read = new BackupRead(ticket, backup.getDownload(), backup.getLeastIndex(), backup.getOffset());
+            handOver(client, id, ticket, queues.backups().offer(read));
+        }
+    }
+
     private boolean leads() {
         return responses.status().role() == Role.LEADER;
     }
@@ -579,6 +590,8 @@ public final class ClientGateway implements Stage {
             onEvaluated(evaluated);
         } else if (answer instanceof Response.Page page) {
             send(page.ticket(), slot -> responses.page(tickets.requestId(slot), tickets.kind(slot), page));
+        } else if (answer instanceof Response.BackupPart part) {
+            send(part.ticket(), slot -> responses.backup(tickets.requestId(slot), part));
         } else if (answer instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(tickets.requestId(slot), invalid.reason()));
         } else {

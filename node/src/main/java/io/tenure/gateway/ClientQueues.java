@@ -1,5 +1,6 @@
 package io.tenure.gateway;
 
+import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.Response;
@@ -23,4 +24,5 @@ public record ClientQueues(
         Predicate<Input.Transfer> transfers,
         Inbox<Response> responses,
         HistoryFeed history,
-        Inbox<CommitTimes> commitTimes) {}
+        Inbox<CommitTimes> commitTimes,
+        Inbox<BackupRead> backups) {}

@@ -45,6 +45,9 @@ public interface RequestGate {
                                 ? request.getScan().getSpan()
                                 : request.getWatch().getSpan());
             }
+            if (request.hasBackup()) {
+                readsRange(KeySpan.getDefaultInstance());
+            }
             request.getGetMany().getKeysList().forEach(this::reads);
             visit(request.getTransaction());
         }

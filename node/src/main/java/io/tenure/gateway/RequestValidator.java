@@ -49,9 +49,10 @@ final class RequestValidator {
             case SCAN -> wrongWith(request.getScan());
             case WATCH -> wrongWith(request.getWatch());
             case STATUS -> wrongWith(request.getStatus());
+            case BACKUP -> request.getBackup().getOffset() < 0 ? "the offset of a backup is negative" : null;
             case OPEN_SESSION, TRANSFER -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer or status";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status or backup";
         };
     }
 

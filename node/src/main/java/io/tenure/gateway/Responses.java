@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.NodeStatus;
@@ -11,6 +12,7 @@ import io.tenure.model.StoreReader;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
+import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NamedNumber;
@@ -66,6 +68,16 @@ final class Responses {
     NodeStatus status() {
         NodeStatus status = published.get();
         return status == null ? BEFORE_FIRST : status;
+    }
+
+    ClientReply backup(long requestId, Response.BackupPart part) {
+        return answer(requestId, Outcome.DONE, status().term(), status().leader())
+                .setBackup(BackupReply.newBuilder()
+                        .setDownload(part.download())
+                        .setBehind(part.isBehind())
+                        .setTotalBytes(part.totalBytes())
+                        .setData(UnsafeByteOperations.unsafeWrap(part.data())))
+                .build();
     }
 
     ClientReply invalid(long requestId, String reason) {
@@ -178,6 +190,7 @@ final class Responses {
                 withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
             case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
             case WRITE -> answer.setIndex(reply.index()).build();
+            case BACKUP -> throw new IllegalArgumentException("a backup does not go through the core");
             case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
             case OPEN_SESSION ->
                 answer.setSession(SessionOpened.newBuilder()

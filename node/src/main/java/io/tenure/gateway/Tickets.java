@@ -16,7 +16,8 @@ final class Tickets {
         GET_SESSION,
         GET_BOUNDED,
         OPEN_SESSION,
-        TRANSFER
+        TRANSFER,
+        BACKUP
     }
 
     /** The form of a read's response. */

@@ -3,7 +3,8 @@ package io.tenure.model;
 import java.util.List;
 
 /** A response that is queued for the network thread, to one request or to all writes of a batch. */
-public sealed interface Response permits Reply, WritesDone, Response.Evaluated, Response.Page, Response.Invalid {
+public sealed interface Response
+        permits Reply, WritesDone, Response.Evaluated, Response.Page, Response.Invalid, Response.BackupPart {
     /**
      * The result of a transaction.
      *
@@ -18,6 +19,10 @@ public sealed interface Response permits Reply, WritesDone, Response.Evaluated, 
      * @param count the number of keys in the whole range
      */
     record Page(long ticket, long term, int leader, long index, List<byte[]> found, int count) implements Response {}
+
+    /** The response to a {@link BackupRead}. {@code BackupReply} in {@code client.proto} explains the components. */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
+    record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}

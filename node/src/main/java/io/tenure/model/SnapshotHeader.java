@@ -11,6 +11,7 @@ import io.tenure.raft.EntryId;
  * @param tagsLostUpTo the index up to which session tags were lost, at most {@code last.index()}
  * @param switchIndex the index of the format upgrade; 0 if there is none up to {@code last}
  * @param timeMillis a lower bound of the cluster time
+ * @param restoredAt the index at which the cluster was restored or recovered; 0 if it never was
  */
 public record SnapshotHeader(
         EntryId last,
@@ -18,7 +19,19 @@ public record SnapshotHeader(
         long evictedUpTo,
         long tagsLostUpTo,
         long switchIndex,
-        long timeMillis) {
+        long timeMillis,
+        long restoredAt) {
+    /** A header of a cluster that was never restored. */
+    public SnapshotHeader(
+            EntryId last,
+            long leasePromisedMillisMax,
+            long evictedUpTo,
+            long tagsLostUpTo,
+            long switchIndex,
+            long timeMillis) {
+        this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, switchIndex, timeMillis, 0);
+    }
+
     /** A header from before the format upgrade. */
     public SnapshotHeader(EntryId last, long leasePromisedMillisMax, long evictedUpTo, long tagsLostUpTo) {
         this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, 0, 0);
@@ -27,6 +40,12 @@ public record SnapshotHeader(
     /** Returns a copy with the format upgrade at this index. */
     public SnapshotHeader withSwitchAt(long index) {
         return new SnapshotHeader(
-                last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, index, index == 0 ? 0 : timeMillis);
+                last,
+                leasePromisedMillisMax,
+                evictedUpTo,
+                tagsLostUpTo,
+                index,
+                index == 0 ? 0 : timeMillis,
+                restoredAt);
     }
 }

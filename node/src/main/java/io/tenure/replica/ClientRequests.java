@@ -223,6 +223,12 @@ final class ClientRequests implements ClientRing.Handler {
 
     /** What the log knows of a write, null if this node is not to say. Unless it is new, it is refused here, or waits for its entry. */
     private SessionTable.Answer lookUp(long ticket, long session, long birthIndex, long number) {
+        // A restored cluster issues the session IDs of the old one again, so such a request could match a stranger's
+        // write.
+        if (birthIndex < sessions.restoredAt()) {
+            refuse(ticket, Outcome.SESSION_EXPIRED);
+            return null;
+        }
         // Who comes with a session of a later term has found its leader already. What this one appends will
         // never be committed, and its table may take requests of such a session for new ones again and again.
         if (raft.role() != Role.LEADER || termOf(session) > raft.currentTerm()) {

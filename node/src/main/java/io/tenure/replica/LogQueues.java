@@ -25,6 +25,9 @@ final class LogQueues {
     final PendingClusterTime time;
     final AtomicLong commitIndex = new AtomicLong();
 
+    /** A backup waits for a snapshot that includes this index; 0 once the Raft agent has seen that. */
+    final AtomicLong wantedSnapshot = new AtomicLong();
+
     /** All writes up to this sequence number are synced. */
     final AtomicLong persistedSeq = new AtomicLong();
 

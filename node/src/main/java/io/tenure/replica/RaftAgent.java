@@ -212,6 +212,9 @@ final class RaftAgent implements Stage {
             disk = space;
             inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos()));
         }
+        if (queues.log().wantedSnapshot.get() > 0) {
+            snapshots.onWanted(queues.log().wantedSnapshot.getAndSet(0));
+        }
         // Before hints about links: a late message of a dead leader would else pass for a sign of life.
         queues.peers().drain(this::receive, RaftQueues.PEER_MESSAGES_MAX);
         queues.events().drain(inputs::add, RaftQueues.EVENTS_MAX);
@@ -463,7 +466,8 @@ final class RaftAgent implements Stage {
                 Math.min(sessions.evictedUpTo(), index),
                 Math.min(sessions.tagsLostUpTo(), index),
                 0,
-                raft.durableTime().millis());
+                raft.durableTime().millis(),
+                sessions.restoredAt());
         snapshots.onOrdered(header.last());
         return new SnapshotRequest(header, sessions.recordsUpTo(index));
     }

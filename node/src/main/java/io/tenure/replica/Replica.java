@@ -80,7 +80,8 @@ public final class Replica {
                 this::offerOptional,
                 responses,
                 storage.history,
-                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {})); // The response that follows wakes the gateway.
+                new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The response that follows wakes the gateway.
+                storage.backupReads);
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies.clock(), clients, sender);
@@ -228,12 +229,23 @@ public final class Replica {
         return new Part(storage.scrub, wakeups.scrub);
     }
 
+    public Part backupStage() {
+        return new Part(storage.backups, wakeups.backup);
+    }
+
     public Part dumpStage() {
         return new Part(storage.dump, wakeups.dump);
     }
 
     public List<Part> stages() {
         return List.of(
-                logStage(), snapshotStage(), scrubStage(), dumpStage(), applierStage(), gatewayStage(), raftStage());
+                logStage(),
+                snapshotStage(),
+                scrubStage(),
+                backupStage(),
+                dumpStage(),
+                applierStage(),
+                gatewayStage(),
+                raftStage());
     }
 }

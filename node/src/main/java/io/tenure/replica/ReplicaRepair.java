@@ -50,7 +50,7 @@ public final class ReplicaRepair {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
                     + ". This node is the only member, so no peer has an intact copy."
-                    + " To recover: restore the data directory from a backup");
+                    + " To recover: restore a backup, as docs/backup.md describes");
         }
         if (settings.members().size() > 1) {
             forgetTime(settings, dependencies, repair);

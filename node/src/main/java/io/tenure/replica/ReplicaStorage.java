@@ -10,6 +10,7 @@ import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
+import io.tenure.model.BackupRead;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.Response;
@@ -17,10 +18,12 @@ import io.tenure.model.SnapshotTask;
 import io.tenure.model.WrittenSnapshot;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
+import io.tenure.replica.backup.BackupStage;
 import io.tenure.replica.dump.DumpWriter;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.wal.DiskWatch;
 import io.tenure.storage.wal.Journal;
@@ -30,8 +33,10 @@ import io.tenure.storage.wal.Scrub;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +56,7 @@ final class ReplicaStorage {
     private final Dependencies dependencies;
     private final Wakeups wakeups;
     private final StateFiles files;
+    private final AtomicLong abandonedSnapshots = new AtomicLong();
     private final Inbox<WrittenSnapshot> writtenSnapshots;
     private final AtomicReference<List<KnownPeer>> seenPeers = new AtomicReference<>();
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
@@ -70,6 +76,8 @@ final class ReplicaStorage {
     final LogAgent log;
     final SnapshotStage snapshots;
     final ScrubStage scrub;
+    final Inbox<BackupRead> backupReads;
+    final BackupStage backups;
 
     ReplicaStorage(
             Settings settings,
@@ -120,6 +128,8 @@ final class ReplicaStorage {
                 this::verifyStateFiles,
                 dependencies.clock(),
                 settings.scrub());
+        backupReads = new Inbox<>(2 * BackupStage.DOWNLOADS_MAX, wakeups.backup);
+        backups = newBackupStage(responses);
     }
 
     /** Returns a record of the peers that the log stage keeps on disk. */
@@ -200,7 +210,28 @@ final class ReplicaStorage {
                 store,
                 dependencies.background(),
                 wakeups.applier,
-                afterDisk(writtenSnapshots::add));
+                afterDisk(this::onSnapshotWritten));
+    }
+
+    private void onSnapshotWritten(WrittenSnapshot written) {
+        if (written.bytes() == 0) {
+            abandonedSnapshots.incrementAndGet();
+        }
+        writtenSnapshots.add(written);
+    }
+
+    private BackupStage newBackupStage(Inbox<Response> responses) {
+        String path = new LogDirectory(dependencies.disk(), settings.nodeFolder()).snapshot();
+        LongConsumer want = index -> {
+            queues.wantedSnapshot.accumulateAndGet(index, Math::max);
+            wakeups.raft.wake();
+        };
+        return new BackupStage(
+                new BackupStage.Source(dependencies.disk(), path, store::appliedIndex, want, abandonedSnapshots::get),
+                dependencies.clock(),
+                settings.snapshots().bytesPerSecondMax(),
+                backupReads,
+                responses);
     }
 
     private <T> Consumer<T> afterDisk(Consumer<T> consumer) {

@@ -11,4 +11,5 @@ final class Wakeups {
     final Wakeup dump = new Wakeup();
     final Wakeup snapshot = new Wakeup();
     final Wakeup scrub = new Wakeup();
+    final Wakeup backup = new Wakeup();
 }

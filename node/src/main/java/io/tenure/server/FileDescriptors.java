@@ -3,6 +3,7 @@ package io.tenure.server;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.tenure.api.http.HttpPort;
 import io.tenure.config.Settings;
+import io.tenure.replica.backup.BackupStage;
 import io.tenure.transport.client.ClientServerLimits;
 import io.tenure.transport.peer.PeerServer;
 import java.lang.management.ManagementFactory;
@@ -15,7 +16,7 @@ final class FileDescriptors {
     private static final Logger LOGGER = LoggerFactory.getLogger(FileDescriptors.class);
 
     /** Files that a running node opens for a while: to roll the log, to write a snapshot, to read for peers, to look for rot, to give back room. */
-    private static final int FILES_MAX = 24;
+    private static final int FILES_MAX = 24 + BackupStage.DOWNLOADS_MAX;
 
     private FileDescriptors() {}
 

@@ -114,7 +114,12 @@ final class ReplicaHost implements AutoCloseable {
 
     private void startStages() {
         unstarted = List.of();
-        List.of(replica.dumpStage(), replica.logStage(), replica.snapshotStage(), replica.scrubStage())
+        List.of(
+                        replica.dumpStage(),
+                        replica.logStage(),
+                        replica.snapshotStage(),
+                        replica.scrubStage(),
+                        replica.backupStage())
                 .forEach(runners::startThread);
         for (Replica.Part part : List.of(replica.applierStage(), replica.raftStage())) {
             if (settings.threading() == Settings.Threading.SHARED) {

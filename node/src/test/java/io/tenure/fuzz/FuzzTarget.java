@@ -5,6 +5,7 @@ import io.tenure.api.redis.RedisPortTarget;
 import io.tenure.cli.migration.ImportTargets;
 import io.tenure.config.SettingsTarget;
 import io.tenure.history.HistoryTarget;
+import io.tenure.replica.backup.BackupHeaderTarget;
 import io.tenure.storage.entry.IndexRecordTarget;
 import io.tenure.storage.entry.LogLineTarget;
 import io.tenure.storage.format.MetadataTarget;
@@ -49,7 +50,9 @@ public enum FuzzTarget {
     /** A file for {@code kv import}. */
     IMPORT_FILE,
     /** A Redis URL, and the replies of that server to {@code kv import}. */
-    IMPORT_REDIS;
+    IMPORT_REDIS,
+    /** The first line of a backup. */
+    BACKUP_HEADER;
 
     /** The name on command lines and of the corpus file. */
     public String label() {
@@ -73,6 +76,7 @@ public enum FuzzTarget {
             case REDIS_PORT -> RedisPortTarget.run(input);
             case HTTP_PORT -> HttpPortTarget.run(input);
             case IMPORT_FILE -> ImportTargets.file(input);
+            case BACKUP_HEADER -> BackupHeaderTarget.run(input);
             case IMPORT_REDIS -> ImportTargets.redis(input);
         }
     }

@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import io.tenure.cluster.ClusterView;
+import io.tenure.model.BackupRead;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.NodeStatus;
@@ -63,6 +64,7 @@ public final class GatewayFixture {
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState board = published.placement;
     public volatile RequestGate gate = RequestGate.OPEN;
+    public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
     int coreWakeups;
     public long lastTicket;
 
@@ -121,7 +123,8 @@ public final class GatewayFixture {
                         this::tookTransfer,
                         replies,
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
-                        new Inbox<>(2, () -> {})),
+                        new Inbox<>(2, () -> {}),
+                        backups),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42)),
                 limits,
                 (caller, keys) -> gate.refusal(caller, keys),

@@ -8,6 +8,7 @@ import io.tenure.protocol.AcceptHandshake;
 import io.tenure.protocol.FrameDecoder;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
+import io.tenure.protocol.proto.BackupRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -93,6 +94,7 @@ public final class RequestGateTest {
             case OPEN_SESSION -> expecting(request.setOpenSession(OpenSessionRequest.getDefaultInstance()), "");
             case TRANSFER -> expecting(request.setTransfer(TransferRequest.getDefaultInstance()), "");
             case STATUS -> expecting(request.setStatus(StatusRequest.getDefaultInstance()), "");
+            case BACKUP -> expecting(request.setBackup(BackupRequest.getDefaultInstance()), " reads from ");
             case OPERATION_NOT_SET -> throw new AssertionError(operation);
         };
         node.gateway.onRequest(client, request.build());

@@ -31,8 +31,8 @@ final class LinksTest {
     @Test
     void aMissingFileOrHeadingIsABrokenLink() {
         assertThat(resolves("docs/failures.md", "../README.md")).isTrue();
-        assertThat(resolves("docs/failures.md", "#backups")).isTrue();
-        assertThat(resolves("README.md", "docs/failures.md#backups")).isTrue();
+        assertThat(resolves("docs/failures.md", "#a-node-is-down")).isTrue();
+        assertThat(resolves("README.md", "docs/failures.md#a-node-is-down")).isTrue();
         assertThat(resolves("docs/failures.md", "README.txt")).isFalse();
         assertThat(resolves("docs/failures.md", "#no-such-heading")).isFalse();
         assertThat(resolves("README.md", "docs/failures.md#no-such-heading")).isFalse();

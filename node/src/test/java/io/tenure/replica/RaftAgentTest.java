@@ -342,7 +342,7 @@ final class RaftAgentTest {
                 0);
         settings.peerIds().forEach(peer -> raft.step(0, new Input.KnownEmpty(peer)));
         ClientQueues clientQueues =
-                new ClientQueues(clients, () -> {}, transfer -> false, replies, null, new Inbox<>(16, () -> {}));
+                new ClientQueues(clients, () -> {}, transfer -> false, replies, null, new Inbox<>(16, () -> {}), null);
         RaftQueues queues = new RaftQueues(peers, new Notes(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         LeaderPlacement placement = new LeaderPlacement(settings, new PlacementState());

@@ -105,6 +105,7 @@ public class LeaseReadBenchmark extends Forked {
                         transfer -> false,
                         new Inbox<>(2, () -> {}),
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of()),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** A line on a terminal that counts keys, and that {@link #close} erases. One thread uses it. */
+/** A line on a terminal that counts keys or bytes, and that {@link #close} erases. One thread uses it. */
 public final class Progress implements AutoCloseable {
     /** For {@link #show}. */
     static final long TOTAL_UNKNOWN = -1;
@@ -31,7 +31,7 @@ public final class Progress implements AutoCloseable {
     }
 
     /** Prints to {@code err} if standard error is a terminal. */
-    public static Progress ofImport(PrintWriter err) {
+    public static Progress onStandardError(PrintWriter err) {
         return new Progress(err, () -> succeeds("test -t 2"), System::nanoTime);
     }
 
@@ -57,7 +57,16 @@ public final class Progress implements AutoCloseable {
         }
     }
 
+    /** Shows how much of a file has arrived. */
+    public void showBytes(String verb, long bytes, long total) {
+        show(verb, bytes >> 10, total >> 10, "KiB");
+    }
+
     void show(String verb, long keys, long total) {
+        show(verb, keys, total, "keys");
+    }
+
+    private void show(String verb, long count, long total, String unit) {
         long nowNanos = clockNanos.getAsLong();
         if (nowNanos - shownNanos < INTERVAL_NANOS) {
             return;
@@ -68,8 +77,9 @@ public final class Progress implements AutoCloseable {
         }
         if (isTerminal) {
             String line = total <= 0
-                    ? String.format(Locale.ROOT, "%s %,d keys", verb, keys)
-                    : String.format(Locale.ROOT, "%s %,d of %,d keys (%d%%)", verb, keys, total, 100 * keys / total);
+                    ? String.format(Locale.ROOT, "%s %,d %s", verb, count, unit)
+                    : String.format(
+                            Locale.ROOT, "%s %,d of %,d %s (%d%%)", verb, count, total, unit, 100 * count / total);
             width = Math.max(width, line.length());
             err.print('\r' + line + " ".repeat(width - line.length()));
             err.flush();

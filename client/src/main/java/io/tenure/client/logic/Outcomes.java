@@ -65,7 +65,8 @@ final class Outcomes {
                                 : TransferRequest.newBuilder()
                                         .setTarget(operation.target)
                                         .build());
-            case OPERATION_NOT_SET -> throw new IllegalArgumentException("the request has no operation");
+            case BACKUP, OPERATION_NOT_SET ->
+                throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
         return request.build();
     }

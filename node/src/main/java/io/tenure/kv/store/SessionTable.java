@@ -46,6 +46,7 @@ public final class SessionTable {
     private long firstUndoable = 1;
     private long evictedUpTo;
     private long tagsLostUpTo;
+    private long restoredAt;
     private long foundIndex;
     private Receipt foundReceipt;
 
@@ -215,6 +216,11 @@ public final class SessionTable {
         return evictedUpTo;
     }
 
+    /** The index at which the cluster was restored, or 0. A session that was born before it belongs to the old cluster. */
+    public long restoredAt() {
+        return restoredAt;
+    }
+
     /** Up to which index tags were lost. */
     public long tagsLostUpTo() {
         return tagsLostUpTo;
@@ -231,6 +237,7 @@ public final class SessionTable {
         firstUndoable = header.last().index() + 1;
         evictedUpTo = header.evictedUpTo();
         tagsLostUpTo = header.tagsLostUpTo();
+        restoredAt = header.restoredAt();
     }
 
     /** Takes over a session of a snapshot; the one that wrote least recently comes first. */

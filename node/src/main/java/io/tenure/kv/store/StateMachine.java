@@ -360,7 +360,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /** The values as they are now, for somebody to read while this one goes on. Applier's thread. */
-    SnapshotValues snapshot() {
+    public SnapshotValues snapshot() {
         endCatchingUp();
         return new SortedImage(values.image(), switchIndex);
     }

@@ -38,7 +38,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         description = "Runs a node of a Tenure cluster until it receives Ctrl-C or SIGTERM.",
         versionProvider = Main.Version.class,
-        subcommands = {DemoCommand.class, VerifyCommand.class, RejoinCommand.class, BeginCommand.class},
+        subcommands = {
+            DemoCommand.class,
+            VerifyCommand.class,
+            RejoinCommand.class,
+            BeginCommand.class,
+            RestoreCommands.FromBackup.class,
+            RestoreCommands.FromSurvivor.class
+        },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -1,21 +1,29 @@
 package io.tenure.server.cli;
 
+import io.tenure.model.SnapshotHeader;
+import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code tenure verify}: checks all files of a stopped node and reports the result. It changes nothing. */
+/** {@code tenure verify}: checks a backup, or all files of a stopped node, and reports the result. It changes nothing. */
 @Command(
         name = "verify",
-        description = "Verifies all files in the data directory of a stopped node, and changes nothing. The last"
-                + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
+        description =
+                "Verifies a backup, or all files in the data directory of a stopped node, and changes nothing. The last"
+                        + " line of the output is \"good\" or \"damaged\". Exits with 1 if it finds corruption.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false)
@@ -28,9 +36,11 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            required = true,
             description = "The node's data directory, such as /var/lib/tenure/logs_node_0.")
     private String folder;
+
+    @Parameters(paramLabel = "BACKUP", arity = "0..1", description = "A file that \"kv backup\" has written.")
+    private String backup;
 
     VerifyCommand(Disk disk) {
         this.disk = disk;
@@ -43,14 +53,45 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JournalCheck.Report report = JournalCheck.check(disk, folder);
+        if ((folder == null) == (backup == null)) {
+            throw new ParameterException(spec.commandLine(), "name either a backup file or --data DIR");
+        }
         PrintWriter out = spec.commandLine().getOut();
+        String path = backup != null ? backup : folder;
+        boolean isBackup = backup != null || BackupFile.isOne(disk, path);
+        boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(out);
+        out.println(isGood ? "good" : "damaged");
+        out.flush();
+        return isGood ? CommandLine.ExitCode.OK : Main.REFUSED;
+    }
+
+    private boolean verifyBackup(String path, PrintWriter out) {
+        BackupFile file = new BackupFile(disk, path);
+        out.println(path + ": backup of cluster " + file.header().clusterId() + " from "
+                + file.header().time());
+        LongAdder keys = new LongAdder();
+        try {
+            SnapshotHeader snapshot = file.read(new SnapshotReader.Ignoring() {
+                @Override
+                public void value(byte[] keyValue) {
+                    keys.increment();
+                }
+            });
+            out.println("note: " + keys + " keys, up to entry "
+                    + snapshot.last().index() + " of term " + snapshot.last().term());
+            return true;
+        } catch (CorruptSnapshotException e) {
+            out.println("corrupt: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean verifyDirectory(PrintWriter out) {
+        JournalCheck.Report report = JournalCheck.check(disk, folder);
         out.println(folder + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
                 + report.textBytes() + ", last synced index " + report.mark());
         report.notes().forEach(note -> out.println("note: " + note));
         report.problems().forEach(problem -> out.println("corrupt: " + problem));
-        out.println(report.isDamaged() ? "damaged" : "good");
-        out.flush();
-        return report.isDamaged() ? Main.REFUSED : CommandLine.ExitCode.OK;
+        return !report.isDamaged();
     }
 }

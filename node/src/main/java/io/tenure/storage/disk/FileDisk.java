@@ -235,7 +235,7 @@ public final class FileDisk implements Disk {
         FileChannel channel = channel(file);
         boolean held = false;
         try {
-            FileLock lock = tryLock(channel);
+            FileLock lock = tryLock(channel, false);
             if (lock == null) {
                 throw new IOException(folder + " is in use by " + holder(channel)
                         + ": only one node can use a data directory. Stop that process, or set another dataDir");
@@ -255,10 +255,28 @@ public final class FileDisk implements Disk {
         }
     }
 
+    /**
+     * Keeps a node from starting in the directory until the result is closed, without changing any file.
+     *
+     * @throws IOException if a node is running in it
+     */
+    public Closeable lockForReading(String folder) throws IOException {
+        if (!exists(folder + "/" + LOCK_FILE)) {
+            return () -> {};
+        }
+        FileChannel channel = FileChannel.open(FileNames.path(folder + "/" + LOCK_FILE), StandardOpenOption.READ);
+        if (tryLock(channel, true) == null) {
+            try (channel) {
+                throw new IOException(folder + " is in use by " + holder(channel) + ". Stop that node first");
+            }
+        }
+        return channel;
+    }
+
     /** Null if another process, or another node in this one, holds it. */
-    private static FileLock tryLock(FileChannel channel) throws IOException {
+    private static FileLock tryLock(FileChannel channel, boolean isShared) throws IOException {
         try {
-            return channel.tryLock();
+            return channel.tryLock(0, Long.MAX_VALUE, isShared);
         } catch (OverlappingFileLockException e) {
             return null;
         }

@@ -16,6 +16,9 @@ public final class Format {
     /** All of {@link Operation}, any bytes, revisions. */
     public static final int LATEST = 2;
 
+    /** Format 2 with one more header line. So far only the snapshots of a restored cluster have it. */
+    public static final int RESTORED = 3;
+
     /** What the first line of a snapshot has before the number of its format. */
     public static final String SNAPSHOT = "tenure-snapshot ";
 

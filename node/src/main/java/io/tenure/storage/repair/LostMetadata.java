@@ -32,7 +32,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     private static final int PIECE_BYTES = 1 << 16;
     private static final String NO_LEADER =
             "with fewer than three members, the others can't elect a leader to restore it. Nothing"
-                    + " was changed. To recover: restore the data directory from a backup. The log and"
+                    + " was changed. To recover: restore a backup, as docs/backup.md describes. The log and"
                     + " snapshot files that are still readable, on any member, are plain text";
 
     /** Once something was cut, as it had never been committed, or a snapshot took its place. */

@@ -268,7 +268,7 @@ public final class RepairStage implements Stage {
     private String whereTo() {
         return need() instanceof MissingData.Majority
                 ? " on the members whose copy is corrupt, until a majority is intact, and restart those nodes."
-                : " from a backup, on this node or on another member whose copy is corrupt,"
+                : " from a copy of the data directory, on this node or on another member whose copy is corrupt,"
                         + " and restart that node. The others repair themselves from it.";
     }
 

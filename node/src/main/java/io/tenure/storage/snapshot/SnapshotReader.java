@@ -87,6 +87,7 @@ public final class SnapshotReader implements AutoCloseable {
     private long[] header = new long[5];
     private long switchIndex;
     private long timeMillis;
+    private long restoredAt;
     private EntryId last = EntryId.NONE;
     private long values;
     private long claimedValues;
@@ -363,6 +364,8 @@ public final class SnapshotReader implements AutoCloseable {
             case 0 -> {
                 if (text.equals(Format.SNAPSHOT + Format.LATEST)) {
                     header = new long[header.length + 1];
+                } else if (text.equals(Format.SNAPSHOT + Format.RESTORED)) {
+                    header = new long[header.length + 2];
                 } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
                     throw damaged('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or " + Format.LATEST + ", not \""
                             + text + '"');
@@ -378,7 +381,13 @@ public final class SnapshotReader implements AutoCloseable {
             case 2 -> header[2] = mark(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
             case 3 -> header[3] = mark(text, SnapshotWriter.EVICTED, last.index());
             case 4 -> header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
-            default -> readSwitchAndTime(text);
+            case 5 -> readSwitchAndTime(text);
+            default -> {
+                restoredAt = mark(text, SnapshotWriter.RESTORED, last.index());
+                if (restoredAt == 0) {
+                    throw damaged("no entry has index 0");
+                }
+            }
         }
         if (++headerLines == header.length) {
             visitor.begin(header());
@@ -406,7 +415,7 @@ public final class SnapshotReader implements AutoCloseable {
         if (headerLines < header.length) {
             throw damaged("the header of the file is incomplete");
         }
-        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex, timeMillis);
+        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex, timeMillis, restoredAt);
     }
 
     private long mark(String text, String word, long max) {

@@ -28,6 +28,7 @@ public final class SnapshotWriter implements AutoCloseable {
     public static final String TEMPORARY = "snapshot.tmp";
 
     static final String SWITCH = "switchIndex ";
+    static final String RESTORED = "restoredAt ";
     static final String TIME = " time ";
     static final String LAST = "last ";
     static final String LEASE = "leasePromisedMillisMax ";
@@ -69,7 +70,7 @@ public final class SnapshotWriter implements AutoCloseable {
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
         ascii(Format.SNAPSHOT)
-                .number(switchIndex == 0 ? Format.FIRST : Format.LATEST)
+                .number(switchIndex == 0 ? Format.FIRST : header.restoredAt() == 0 ? Format.LATEST : Format.RESTORED)
                 .line();
         ascii(LAST)
                 .number(header.last().index())
@@ -85,6 +86,9 @@ public final class SnapshotWriter implements AutoCloseable {
                 ascii(TIME).number(header.timeMillis());
             }
             line();
+            if (header.restoredAt() > 0) {
+                ascii(RESTORED).number(header.restoredAt()).line();
+            }
         }
     }
 

@@ -76,12 +76,12 @@ final class MainTest {
                         new Bad("--conf NO", missing + ": no such file; allowed: a settings file"),
                         new Bad("--conf NO --check", missing + ": no such file; allowed: a settings file"),
                         new Bad("--conf FOLDER", folder + ": is a directory; allowed: a settings file"),
-                        new Bad("verify", "Missing required option: '--data=DIR'; see --help"),
+                        new Bad("verify", "name either a backup file or --data DIR; see --help"),
                         new Bad("verify --data", "Missing required parameter for option '--data' (DIR); see --help"),
-                        new Bad("verify --dat x", "Missing required option: '--data=DIR'; see --help"),
-                        new Bad("verify --data NO x", "unexpected argument x; see --help"),
+                        new Bad("verify --dat x", "unknown option --dat; see --help"),
+                        new Bad("verify --data NO x", "name either a backup file or --data DIR; see --help"),
                         new Bad("verify --data NO", missing + " does not exist"),
-                        new Bad("--conf GOOD verify", "Missing required option: '--data=DIR'; see --help"),
+                        new Bad("--conf GOOD verify", "name either a backup file or --data DIR; see --help"),
                         new Bad("start", "unexpected argument start; see --help"))
                 .map(bad -> DynamicTest.dynamicTest("node.jar " + bad.args, () -> {
                     Ran ran = run(this::neverStarted, args(bad.args));

@@ -204,7 +204,7 @@ final class UnreadableBlocksTest {
         assertThatThrownBy(() -> Repair.open(left, FOLDER, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
-                .hasMessageContaining("restore the data directory from a backup");
+                .hasMessageContaining("restore a backup, as docs/backup.md describes");
         assertThat(files.contents()).isEqualTo(before);
     }
 

@@ -5,6 +5,7 @@ import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.FramedBytes;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
+import io.tenure.model.Response;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ClientReply;
@@ -70,7 +71,12 @@ public final class ClientPortTarget {
         boolean more = true;
         while (more) {
             fixture.drainRing();
-            more = !fixture.tickets.isEmpty() || fixture.gateway.watchers() > 0;
+            int backups = fixture.backups.drain(
+                    read -> fixture.replies.add(new Response.BackupPart(read.ticket(), 1, false, 1, new byte[1])), 2);
+            if (backups > 0) {
+                fixture.gateway.doWork();
+            }
+            more = backups > 0 || !fixture.tickets.isEmpty() || fixture.gateway.watchers() > 0;
             if (fixture.gateway.watchers() > 0) {
                 fixture.nowNanos += TimeUnit.MILLISECONDS.toNanos(Limits.WATCH_WAIT_MILLIS_MAX);
                 fixture.gateway.doWork();

@@ -1,0 +1,104 @@
+package io.tenure.cli.backup;
+
+import io.tenure.cli.migration.Progress;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.KeyRange;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.BackupReply;
+import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the leader. */
+public final class Backup {
+    private final TenureClient client;
+    private final BackupOutput output;
+    private final Progress progress;
+
+    /** The node that served a backup, and what it contains. */
+    public record Taken(String clusterId, int node, BackupOutput.Contents contents) {}
+
+    public Backup(TenureClient client, BackupOutput output, Progress progress) {
+        this.client = client;
+        this.output = output;
+        this.progress = progress;
+    }
+
+    /**
+     * Downloads and verifies a snapshot, trying one node after another.
+     *
+     * @throws io.tenure.client.NotDoneException if the cluster has no leader
+     * @throws IOException if no node could serve it; the message gives the reason of each
+     * @throws java.io.UncheckedIOException if the output cannot be written
+     */
+    public Taken take() throws IOException {
+        Instant begin = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        // A lease read at a new leader may be served before it has applied all acknowledged writes to other keys.
+        long index = client.scan(Scan.of(KeyRange.all()).withLimit(0).withReadOptions(ReadOptions.of(ReadMode.QUORUM)))
+                .index();
+        ClusterStatus status = client.status();
+        List<ClusterStatus.Node> nodes = status.nodes().stream()
+                .filter(node -> node.report().isPresent())
+                .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
+                .toList();
+        List<String> failures = new ArrayList<>();
+        for (ClusterStatus.Node node : nodes) {
+            try (BlockingLink link = new BlockingLink(client.options().timeout())) {
+                HelloReply hello = link.connect(HostPort.parse(node.address()));
+                if (!hello.getClusterId().equals(status.cluster())) {
+                    throw new IOException("it belongs to cluster " + hello.getClusterId());
+                }
+                output.begin(new BackupHeader(status.cluster(), begin));
+                download(link, index);
+                return new Taken(status.cluster(), hello.getNodeId(), output.verify());
+            } catch (IOException e) {
+                failures.add("the node at " + node.address() + ": " + e.getMessage());
+            }
+        }
+        throw new IOException(failures.isEmpty() ? "no node responded" : String.join("; ", failures));
+    }
+
+    private void download(BlockingLink link, long leastIndex) throws IOException {
+        long behindUntilNanos = System.nanoTime() + client.options().timeout().toNanos();
+        BackupRequest.Builder request = BackupRequest.newBuilder().setLeastIndex(leastIndex);
+        while (true) {
+            BackupReply part = call(link, request);
+            if (part.getBehind() && System.nanoTime() - behindUntilNanos > 0) {
+                throw new IOException("it has not caught up with the leader");
+            }
+            output.append(part.getData().asReadOnlyByteBuffer());
+            request.setDownload(part.getDownload())
+                    .setOffset(request.getOffset() + part.getData().size());
+            if (part.getDownload() == 0) {
+                progress.showBytes("waiting for a snapshot,", 0, 0);
+            } else if (request.getOffset() < part.getTotalBytes()) {
+                progress.showBytes("received", request.getOffset(), part.getTotalBytes());
+            } else {
+                return;
+            }
+        }
+    }
+
+    private static BackupReply call(BlockingLink link, BackupRequest.Builder request) throws IOException {
+        ClientReply reply = link.call(ClientRequest.newBuilder().setBackup(request));
+        if (reply.getOutcome() != Outcome.DONE) {
+            boolean isOld = reply.getReason().startsWith("a request needs an operation");
+            throw new IOException(isOld ? "its version cannot serve backups, so upgrade it" : reply.getReason());
+        }
+        return reply.getBackup();
+    }
+}

@@ -1,0 +1,195 @@
+package io.tenure.replica.backup;
+
+import io.tenure.model.BackupRead;
+import io.tenure.model.Response;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@code snapshot.txt} to clients that take a backup, and asks for a new snapshot if that one is too old. A download keeps its
+ * file open, so a newer snapshot does not disturb it. All downloads share one rate limit.
+ */
+public final class BackupStage implements Stage {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BackupStage.class);
+
+    /** Each download holds a file descriptor, and perhaps the disk space of a replaced snapshot. */
+    public static final int DOWNLOADS_MAX = 4;
+
+    private static final int PART_BYTES_MAX = 256 << 10;
+
+    /** Under a low rate limit the parts are smaller, so that no client times out while it waits for the next one. */
+    private static final int PARTS_PER_SECOND_MIN = 20;
+
+    static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    static final int ABANDONED_MAX = 3;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /**
+     * The replica's own snapshots.
+     *
+     * @param appliedIndex a snapshot can reach this far
+     * @param want asks for a snapshot that includes an index
+     * @param abandoned counts the snapshots that were not finished
+     */
+    public record Source(
+            Disk disk, String path, LongSupplier appliedIndex, LongConsumer want, LongSupplier abandoned) {}
+
+    private static final class Download {
+        private final DiskFile file;
+        private long lastReadNanos;
+
+        Download(DiskFile file) {
+            this.file = file;
+        }
+    }
+
+    private final Source source;
+    private final Clock clock;
+    private final long bytesPerSecondMax;
+    private final Inbox<BackupRead> requests;
+    private final Inbox<Response> responses;
+    private final Map<Long, Download> downloads = new HashMap<>();
+    private long lastDownload;
+    private long dueNanos;
+    private long wantedIndex;
+    private long abandonedBefore;
+
+    /** Creates the stage, which needs a thread that may wait for the disk. */
+    public BackupStage(
+            Source source, Clock clock, long bytesPerSecondMax, Inbox<BackupRead> requests, Inbox<Response> responses) {
+        this.source = source;
+        this.clock = clock;
+        this.bytesPerSecondMax = bytesPerSecondMax;
+        this.requests = requests;
+        this.responses = responses;
+    }
+
+    @Override
+    public void onStart() {
+        dueNanos = clock.nanoTime();
+    }
+
+    @Override
+    public int doWork() {
+        long now = clock.nanoTime();
+        for (long id : List.copyOf(downloads.keySet())) {
+            if (now - downloads.get(id).lastReadNanos >= IDLE_NANOS_MAX) {
+                end(id);
+            }
+        }
+        return now - dueNanos < 0 ? 0 : requests.drain(read -> responses.add(serve(read, now)), 1);
+    }
+
+    private Response serve(BackupRead read, long now) {
+        dueNanos = now + POLL_NANOS;
+        long id = read.download();
+        try {
+            if (id == 0) {
+                if (snapshotIndex() < Math.max(1, read.leastIndex())) {
+                    return awaitSnapshot(read);
+                }
+                if (downloads.size() == DOWNLOADS_MAX) {
+                    return new Response.Invalid(read.ticket(), DOWNLOADS_MAX + " other backups are in progress");
+                }
+                // If the file was replaced since its header was read, it is only newer.
+                id = ++lastDownload;
+                downloads.put(id, new Download(source.disk().openForReading(source.path())));
+            }
+            return readPart(read, id, now);
+        } catch (IOException | CorruptSnapshotException e) {
+            end(id);
+            LOGGER.warn("a backup failed, because {} cannot be read: {}", source.path(), e.getMessage());
+            return new Response.Invalid(read.ticket(), "its snapshot cannot be read: " + e.getMessage());
+        }
+    }
+
+    private long snapshotIndex() throws IOException {
+        return source.disk().exists(source.path())
+                ? new SnapshotReader(source.disk(), source.path())
+                        .readHeader()
+                        .last()
+                        .index()
+                : 0;
+    }
+
+    private Response awaitSnapshot(BackupRead read) {
+        long index = Math.max(1, read.leastIndex());
+        boolean isBehind = source.appliedIndex().getAsLong() < index;
+        if (!isBehind) {
+            if (index > wantedIndex) {
+                wantedIndex = index;
+                abandonedBefore = source.abandoned().getAsLong();
+            }
+            if (source.abandoned().getAsLong() - abandonedBefore >= ABANDONED_MAX) {
+                wantedIndex = 0;
+                return new Response.Invalid(read.ticket(), "it cannot write a snapshot; check its free disk space");
+            }
+            source.want().accept(index);
+        }
+        return new Response.BackupPart(read.ticket(), 0, isBehind, 0, new byte[0]);
+    }
+
+    private Response readPart(BackupRead read, long id, long now) throws IOException {
+        Download download = downloads.get(id);
+        if (download == null) {
+            return new Response.Invalid(read.ticket(), "the download has ended, or was idle for too long");
+        }
+        download.lastReadNanos = now;
+        long partBytes = Math.min(PART_BYTES_MAX, bytesPerSecondMax / PARTS_PER_SECOND_MIN);
+        long totalBytes = download.file.size();
+        byte[] data = new byte[(int) Math.max(0, Math.min(partBytes, totalBytes - read.offset()))];
+        download.file.readFully(Math.min(read.offset(), totalBytes), ByteBuffer.wrap(data));
+        if (read.offset() >= totalBytes - data.length) {
+            end(id);
+        }
+        dueNanos = now + TimeUnit.SECONDS.toNanos(data.length) / bytesPerSecondMax;
+        return new Response.BackupPart(read.ticket(), id, false, totalBytes, data);
+    }
+
+    private void end(long id) {
+        Download download = downloads.remove(id);
+        try {
+            if (download != null) {
+                download.file.close();
+            }
+        } catch (IOException e) {
+            LOGGER.warn("cannot close {} after a backup: {}", source.path(), e.getMessage());
+        }
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        if (!requests.isEmpty()) {
+            return dueNanos;
+        }
+        return downloads.values().stream()
+                .mapToLong(download -> download.lastReadNanos + IDLE_NANOS_MAX)
+                .min()
+                .orElse(NEVER);
+    }
+
+    @Override
+    public void onClose() {
+        List.copyOf(downloads.keySet()).forEach(this::end);
+    }
+
+    @Override
+    public String roleName() {
+        return "backup";
+    }
+}

@@ -1,0 +1,29 @@
+package io.tenure.cli;
+
+import io.tenure.client.TenureClient;
+import io.tenure.command.CommandOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The result of running {@code kv} in this process. */
+public record KvRun(int exitCode, String out, String err) {
+    /** Runs it against the cluster of {@code client}, with that client's timeout. */
+    public static KvRun of(TenureClient client, String... words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StringWriter err = new StringWriter();
+        List<String> all = new ArrayList<>(List.of(words));
+        all.add("--timeout=" + client.options().timeout().toMillis() + "ms");
+        all.add("--cluster=" + String.join(",", client.options().addresses()));
+        int exitCode = Kv.run(
+                InputStream.nullInputStream(),
+                new CommandOutput(out),
+                new PrintWriter(err, true),
+                all.toArray(String[]::new));
+        return new KvRun(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
+    }
+}

@@ -1,0 +1,318 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.cli.KvRun;
+import io.tenure.client.Changes;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.Condition;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
+import io.tenure.client.OutcomeUnknownException;
+import io.tenure.client.RequestId;
+import io.tenure.client.Scan;
+import io.tenure.client.Step;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.client.WatchPosition;
+import io.tenure.client.WriteResult;
+import io.tenure.config.Settings;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv backup}, {@code verify}, {@code restore} and {@code recover}, with whole nodes. */
+@Timeout(180)
+final class BackupRestoreTest {
+    @TempDir
+    Path directory;
+
+    private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    private Path backup;
+    private String printed;
+
+    @BeforeEach
+    void nameTheBackup() {
+        backup = directory.resolve("tenure.backup");
+    }
+
+    @AfterEach
+    void stopAll() throws Exception {
+        while (!running.isEmpty()) {
+            running.pop().close();
+        }
+    }
+
+    @Test
+    void aBackupUnderLoadRestoresExactlyTheStateAtItsIndex() throws Exception {
+        // Small snapshots replace each other while the backup is being read at a limited rate.
+        ClusterWithPorts cluster = startOld(3, "snapshots: {everyLogBytes: 65536, bytesPerSecondMax: 1048576}");
+        TenureClient old = cluster.client();
+        old.setBytes(new byte[] {0, (byte) 0xff, '\n'}, new byte[600_000]);
+        old.setExpiring("expiring", "1", Duration.ofHours(1));
+        long revision = old.set("guarded", "1", Condition.absent("guarded")).revision();
+        NavigableMap<Long, String> written = new ConcurrentSkipListMap<>();
+        long acknowledged = old.set("counter", "0").index();
+        written.put(acknowledged, "0");
+        CompletableFuture<KvRun> taking = CompletableFuture.supplyAsync(
+                () -> KvRun.of(old, "backup", backup.toString(), "-o", "json"), task -> new Thread(task).start());
+        for (int count = 1; !taking.isDone(); count++) {
+            String value = count + "x".repeat(20_000);
+            written.put(old.set("counter", value).index(), value);
+        }
+        KvRun taken = taking.get();
+        assertThat(taken.exitCode()).as(taken.err()).isZero();
+        assertThat(taken.out()).contains("\"keys\":4").doesNotContain("\"node\":" + cluster.leader());
+        long index = Long.parseLong(taken.out().replaceAll("(?s).*\"index\":(\\d+).*", "$1"));
+        assertThat(index).isBetween(acknowledged, written.lastKey() - 1);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
+                .isEqualTo("rw-------");
+        assertThat(tenure("verify", backup.toString())).as(printed).isZero();
+        assertThat(printed)
+                .contains("backup of cluster ports", "4 keys, up to entry " + index)
+                .endsWith("good\n");
+        assertThat(tenure("verify", "--data", backup.toString())).isZero();
+
+        TenureClient restored = restore("restored");
+        assertThat(restored.count(KeyRange.all())).isEqualTo(4);
+        assertThat(restored.get("counter")).contains(written.floorEntry(index).getValue());
+        assertThat(restored.getBytes(new byte[] {0, (byte) 0xff, '\n'})).contains(new byte[600_000]);
+        assertThat(restored.timeToLive("expiring").orElseThrow())
+                .isBetween(Duration.ofMinutes(55), Duration.ofMinutes(61));
+        assertThat(restored.set("guarded", "2", Condition.hasRevision("guarded", revision))
+                        .held())
+                .isTrue();
+    }
+
+    @Test
+    void restoringOneFileTwiceRepeatsNoFencingToken() throws Exception {
+        TenureClient old = startOld(1, "").client();
+        takeBackup(old);
+        long oldToken = old.add("lock", 1).revision();
+        long firstToken = restore("first").add("lock", 1).revision();
+        long secondToken = restore("second").add("lock", 1).revision();
+        assertThat(firstToken).isGreaterThan(oldToken);
+        assertThat(secondToken).isGreaterThan(firstToken);
+    }
+
+    @Test
+    void aWatcherListsAgainAndABackupOfFormatOneKeepsItsKeys() throws Exception {
+        TenureClient old = startOld(1, "formatMax: 1").client();
+        // Format 1 orders these two keys the other way round.
+        old.set("\uE000", "a");
+        old.set("\uD83D\uDE00", "b");
+        WatchPosition position = old.watch(KeyRange.all()).position();
+        takeBackup(old);
+
+        Changes changes = restore("restored").watch(KeyRange.all(), position).next();
+        assertThat(changes.isResync()).isTrue();
+        assertThat(changes.entries()).extracting(KeyEntry::value).containsExactly("a", "b");
+    }
+
+    /** The new cluster issues the same session IDs again, also after a snapshot and a restart. */
+    @Test
+    void anOldRequestIdEndsAsUnknown() throws Exception {
+        takeBackup(startOld(1, "").client());
+        TenureClient restored = restore("restored");
+        WriteResult strangers = restored.set("stranger", "1");
+        RequestId old = new RequestId((strangers.term() + 1) << 32 | 1, 1, 1, "key", "old");
+        assertThatThrownBy(() -> restored.ask(old)).isInstanceOf(OutcomeUnknownException.class);
+
+        takeBackup(restored);
+        running.pop().close();
+        running.pop().close();
+        TenureClient restarted = start("restored");
+        assertThatThrownBy(() -> restarted.ask(old)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(restarted.get("key")).isEmpty();
+        assertThat(restarted.get("stranger")).contains("1");
+    }
+
+    @Test
+    void aCorruptOrIncompleteBackupIsRefused() throws Exception {
+        TenureClient old = startOld(1, "").client();
+        old.set("key", "value");
+        takeBackup(old);
+        byte[] good = Files.readAllBytes(backup);
+        String conf = settings("restored");
+        for (int at = 0; at < good.length; at += 7) {
+            byte[] flipped = good.clone();
+            flipped[at] ^= 1;
+            for (byte[] bad : List.of(flipped, Arrays.copyOf(good, at))) {
+                Files.write(backup, bad);
+                assertThat(tenure("verify", backup.toString()))
+                        .as("byte %d", at)
+                        .isEqualTo(Main.REFUSED);
+                assertThat(printed).contains(backup.toString()).doesNotContain("internal error");
+                assertThat(tenure("restore", "--conf", conf, backup.toString())).isEqualTo(Main.REFUSED);
+            }
+        }
+        Files.writeString(backup, new String(good, StandardCharsets.UTF_8).replace("\n", "\r\n"));
+        assertRefused("converted to CRLF", "verify", backup.toString());
+        assertRefused("does not exist", "verify", backup + ".missing");
+        assertThat(directory.resolve("restored")).doesNotExist();
+    }
+
+    @Test
+    void restoreRefusesTheOldIdSeveralMembersAndExistingData() throws Exception {
+        takeBackup(startOld(1, "").client());
+        assertRefused("it is the ID of the old cluster", "restore", "--conf", settings("ports"), backup.toString());
+        Path two = Path.of(settings("two"));
+        Files.writeString(two, "  - {id: 1, peer: '127.0.0.1:1', client: '127.0.0.1:2'}\n", StandardOpenOption.APPEND);
+        assertRefused("begins with one member", "restore", "--conf", two.toString(), backup.toString());
+        restore("used");
+        assertRefused("already has data", "restore", "--conf", settings("used"), backup.toString());
+    }
+
+    @Test
+    void aFailedBackupLeavesTheEarlierOneAndNoTemporaryFile() throws Exception {
+        ClusterWithPorts cluster = startOld(1, "");
+        takeBackup(cluster.client());
+        byte[] earlier = Files.readAllBytes(backup);
+        assertThat(KvRun.of(cluster.client(), "backup", directory.toString()).err())
+                .contains("not the name of a regular file");
+        assertThat(KvRun.of(cluster.client(), "backup", directory + "/no/file").err())
+                .contains("does not exist");
+        Path snapshot = directory.resolve("old/logs_node_0/snapshot.txt");
+        Files.writeString(snapshot, Files.readString(snapshot).replace("\nend 0 ", "\nend 0 f"));
+
+        KvRun failed = KvRun.of(cluster.client(), "backup", backup.toString());
+        assertThat(failed.exitCode()).isEqualTo(2);
+        assertThat(failed.err()).contains("the checksum of its snapshot is wrong");
+        assertThat(backup).hasBinaryContent(earlier);
+        assertThat(directory).isDirectoryNotContaining("glob:**.tmp");
+    }
+
+    @Test
+    void recoverBuildsOnASurvivorOnceTheOldClusterHasNoLeader() throws Exception {
+        ClusterWithPorts cluster = startOld(3, "");
+        TenureClient old = cluster.client();
+        old.setExpiring("deleted", "1", Duration.ofHours(1));
+        old.setExpiring("in a snapshot", "1", Duration.ofHours(1));
+        takeBackup(old);
+        long token = old.execute(Transaction.of(Step.delete("deleted"), Step.set("last", "2")))
+                .index();
+        int survivor = Integer.parseInt(printed.replaceAll("(?s).*from node (\\d).*", "$1"));
+        ClusterWithPorts.await(
+                "the last write", () -> cluster.log(survivor).toString().contains("last"));
+        Path from = directory.resolve("old/logs_node_" + survivor);
+        String[] recover = {
+            "recover",
+            "--conf",
+            settings("recovered"),
+            "--from",
+            from.toString(),
+            "--cluster",
+            String.join(",", old.options().addresses())
+        };
+        assertRefused("Stop that node first", recover);
+        cluster.stop(survivor);
+        cluster.leader();
+        assertRefused("the old cluster has a leader", recover);
+        cluster.stop((survivor + 1) % 3);
+        cluster.stop((survivor + 2) % 3);
+        Files.writeString(from.resolve("time.txt"), "corrupt\n");
+        Map<Path, String> before = contents(from);
+
+        assertThat(tenure(recover)).as(printed).isZero();
+        assertThat(printed).contains("Read the log of cluster ports up to index", "with 2 keys");
+        assertThat(contents(from)).isEqualTo(before);
+        TenureClient recovered = start("recovered");
+        assertThat(recovered.scanAll(Scan.of(KeyRange.all())))
+                .extracting(KeyEntry::key)
+                .containsExactly("in a snapshot", "last");
+        assertThat(recovered.add("lock", 1).revision()).isGreaterThan(token);
+    }
+
+    private static Map<Path, String> contents(Path folder) throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                contents.put(
+                        file, Files.getLastModifiedTime(file) + Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return contents;
+    }
+
+    private ClusterWithPorts startOld(int nodes, String settings) throws IOException {
+        ClusterWithPorts cluster = new ClusterWithPorts(directory.resolve("old"), nodes, settings);
+        running.push(cluster);
+        return cluster;
+    }
+
+    private void takeBackup(TenureClient client) {
+        KvRun run = KvRun.of(client, "backup", backup.toString());
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        printed = run.out();
+    }
+
+    private TenureClient restore(String clusterId) throws IOException {
+        assertThat(tenure("restore", "--conf", settings(clusterId), backup.toString()))
+                .as(printed)
+                .isZero();
+        return start(clusterId);
+    }
+
+    private TenureClient start(String clusterId) throws IOException {
+        TenureNode node = TenureNode.start(Settings.load(settings(clusterId)));
+        running.push(node);
+        TenureClient client = TenureClient.connect(
+                ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)));
+        running.push(client);
+        return client;
+    }
+
+    private String settings(String clusterId) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        return Files.writeString(directory.resolve(clusterId + ".yaml"), """
+                nodeId: 0
+                clusterId: %s
+                dataDir: '%s'
+                members:
+                  - {id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}
+                """.formatted(
+                                clusterId, directory.resolve(clusterId), ports.get(0), ports.get(1)))
+                .toString();
+    }
+
+    private void assertRefused(String reason, String... words) {
+        assertThat(tenure(words)).as(printed).isEqualTo(Main.REFUSED);
+        assertThat(printed).contains(reason);
+    }
+
+    private int tenure(String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter writer = new PrintWriter(text, true);
+        int exitCode = Main.commandLine(TenureNode::start)
+                .setOut(writer)
+                .setErr(writer)
+                .execute(words);
+        printed = text.toString();
+        return exitCode;
+    }
+}

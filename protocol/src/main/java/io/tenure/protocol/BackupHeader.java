@@ -1,0 +1,79 @@
+package io.tenure.protocol;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+
+/**
+ * The first line of a backup file, which a snapshot follows: {@code tenure-backup 1 CLUSTER TIME CHECKSUM}.
+ *
+ * @param time when the backup began, by the clock of the machine that took it
+ */
+public record BackupHeader(String clusterId, Instant time) {
+    /** How every backup file begins, whatever its version. */
+    public static final String MAGIC = "tenure-backup ";
+
+    /** The line is never longer. */
+    public static final int BYTES_MAX = 256;
+
+    private static final String VERSION = "1";
+
+    /** Returns the line with its line feed. */
+    public byte[] toBytes() {
+        String text = MAGIC + VERSION + ' ' + clusterId + ' ' + time + ' ';
+        CRC32C checksum = new CRC32C();
+        checksum.update(text.getBytes(StandardCharsets.US_ASCII));
+        return (text + HexFormat.of().toHexDigits((int) checksum.getValue()) + '\n')
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /**
+     * Parses the first bytes of a file.
+     *
+     * @throws IllegalArgumentException if they do not begin with a header; the message says why, for a user
+     */
+    public static BackupHeader parse(byte[] start) {
+        String text = new String(start, StandardCharsets.ISO_8859_1);
+        if (!text.startsWith(MAGIC)) {
+            throw new IllegalArgumentException(whatItIs(text) + ". A backup is a file that \"kv backup\" has written");
+        }
+        String line = text.substring(0, text.indexOf('\n') + 1);
+        if (line.endsWith("\r\n")) {
+            throw new IllegalArgumentException(
+                    "its line endings were converted to CRLF. Copy the original in binary mode");
+        }
+        String[] fields = line.split(" ", -1);
+        if (fields.length > 2 && fields[1].matches("\\d{1,9}") && !fields[1].equals(VERSION)) {
+            throw new IllegalArgumentException(
+                    "it has backup format " + fields[1] + ", and this version reads only format " + VERSION);
+        }
+        try {
+            BackupHeader header = fields.length == 5 ? new BackupHeader(fields[2], Instant.parse(fields[3])) : null;
+            if (header != null && Arrays.equals(header.toBytes(), line.getBytes(StandardCharsets.ISO_8859_1))) {
+                return header;
+            }
+            throw new IllegalArgumentException("its first line is corrupt");
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException("its first line is corrupt", e);
+        }
+    }
+
+    private static String whatItIs(String start) {
+        if (start.isEmpty()) {
+            return "it is empty";
+        }
+        if (start.startsWith("\u001f\u008b")) {
+            return "it is compressed with gzip, so decompress it first";
+        }
+        if (start.startsWith("tenure-snapshot ")) {
+            return "it is a node's snapshot, which \"tenure recover\" reads with the rest of its data directory";
+        }
+        if (start.startsWith("{")) {
+            return "it looks like an export, which \"kv import\" reads";
+        }
+        return "it does not begin with \"" + MAGIC.strip() + '"';
+    }
+}

@@ -1,0 +1,99 @@
+package io.tenure.protocol;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A connection to the client port of one node, for commands that wait for each response. It has its own thread. Not thread-safe. */
+public final class BlockingLink implements AutoCloseable {
+    private final EventLoopGroup group = Transport.NIO.newGroup(1, new DefaultThreadFactory("tenure-link", true));
+    private final EventLoop loop = group.next();
+    private final Duration timeout;
+    private final ClientLink link;
+
+    /** Receives the handshake and each response, or an {@link IOException}. */
+    private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+
+    private long lastId;
+
+    /** Creates a link that waits at most {@code timeout} for the handshake and for each response. */
+    public BlockingLink(Duration timeout) {
+        this.timeout = timeout;
+        link = new ClientLink(0, new Events(), new Channels(loop, Transport.NIO), (int)
+                Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+    }
+
+    /** Connects, and returns the node's handshake. */
+    public HelloReply connect(HostPort address) throws IOException {
+        List<InetSocketAddress> resolved = Stream.of(InetAddress.getAllByName(address.host()))
+                .map(each -> new InetSocketAddress(each, address.port()))
+                .toList();
+        loop.execute(() -> link.open(resolved));
+        return await(HelloReply.class);
+    }
+
+    /** Sends a request and returns its response, whatever the outcome. After an exception, the link is unusable. */
+    public ClientReply call(ClientRequest.Builder request) throws IOException {
+        ClientRequest numbered = request.setId(++lastId).build();
+        loop.execute(() -> {
+            link.send(numbered);
+            link.flush();
+        });
+        return await(ClientReply.class);
+    }
+
+    private <T> T await(Class<T> type) throws IOException {
+        try {
+            Object event = events.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (event == null) {
+                throw new IOException("no response within " + timeout.toMillis() + " ms");
+            }
+            if (event instanceof IOException failure) {
+                throw failure;
+            }
+            return type.cast(event);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.execute(link::close);
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private final class Events implements ClientLink.Listener {
+        @Override
+        public void connected(int connection, HelloReply hello) {
+            events.add(hello);
+        }
+
+        @Override
+        public void disconnected(int connection, String reason) {
+            events.add(new IOException(reason));
+        }
+
+        @Override
+        public void received(int connection, ClientReply reply) {
+            events.add(reply);
+        }
+
+        @Override
+        public void readComplete() {}
+    }
+}
