@@ -50,6 +50,7 @@ final class RequestValidator {
             case WATCH -> wrongWith(request.getWatch());
             case STATUS -> wrongWith(request.getStatus());
             case BACKUP -> request.getBackup().getOffset() < 0 ? "the offset of a backup is negative" : null;
+            case MEMBERS -> "this version cannot change members";
             case OPEN_SESSION, TRANSFER -> null;
             case OPERATION_NOT_SET ->
                 "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status or backup";
