@@ -49,8 +49,7 @@ public final class ReplicaRepair {
         if (settings.members().size() == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
-                    + ". This node is the only member, so no peer has an intact copy."
-                    + " To recover: restore a backup, as docs/backup.md describes");
+                    + ". This node is the only member, so no peer has an intact copy. " + StorageException.RESTORE);
         }
         if (settings.members().size() > 1) {
             forgetTime(settings, dependencies, repair);

@@ -1,6 +1,7 @@
 package io.tenure.server.cli;
 
 import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
@@ -90,6 +91,12 @@ final class VerifyCommand implements Callable<Integer> {
         JournalCheck.Report report = JournalCheck.check(disk, folder);
         out.println(folder + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
                 + report.textBytes() + ", last synced index " + report.mark());
+        EntryId last = report.last();
+        out.println(
+                last.index() == 0 ? "last entry: none" : "last entry: term " + last.term() + ", index " + last.index());
+        if (report.isRejoining()) {
+            out.println("note: this node is rejoining, so it may lack writes that it had acknowledged");
+        }
         report.notes().forEach(note -> out.println("note: " + note));
         report.problems().forEach(problem -> out.println("corrupt: " + problem));
         return !report.isDamaged();

@@ -24,6 +24,9 @@ import java.nio.ByteBuffer;
  * unreadable record counts as lost.
  */
 public final class SegmentScan {
+    /** The problem of an entry that is {@link Findings#missing}. */
+    public static final String MISSING = "the file ends before this line";
+
     /** Receives what a scan finds. */
     public interface Findings {
         /** A good entry. */
@@ -32,11 +35,19 @@ public final class SegmentScan {
         /** Rot of one entry; unless this throws, the scan goes on with the next one that is proven good. */
         void damage(long line, long index, String problem) throws IOException;
 
+        /**
+         * The text ends before these entries; {@code line} is that of the first. In a restored cluster the range can have 10^15 entries,
+         * so an implementation whose {@link #damage} does not throw must override this.
+         */
+        default void missing(long line, long first, long last) throws IOException {
+            for (long index = first; index <= last; index++) {
+                damage(line + index - first, index, MISSING);
+            }
+        }
+
         /** Entries that neither file has, though the next pair begins only after them; {@code line} is that of the first. */
         default void gap(long line, long first, long last) throws IOException {
-            for (long index = first; index <= last; index++) {
-                damage(line + index - first, index, "the file ends before this line");
-            }
+            missing(line, first, last);
         }
 
         /** All of the pair was read. */
@@ -308,12 +319,13 @@ public final class SegmentScan {
 
     /** The text is over; what should have been there up to {@code last} is missing. */
     private Segment damageRest(long last, Segment good, Findings findings) throws IOException {
-        Segment rest = good;
-        while (rest.lastIndex() < last) {
-            damage(rest.count(), "the file ends before this line", findings);
-            rest = rest.grownBy(1, 0, checksumOf(rest.count()));
+        if (good.lastIndex() >= last) {
+            return good;
         }
-        return rest;
+        findings.missing(good.count() + 1, good.lastIndex() + 1, last);
+        lastDamaged = last;
+        long count = last - good.firstIndex() + 1;
+        return good.cutTo(count, good.textBytes(), checksumOf(count - 1));
     }
 
     /** Both files are over, and the next pair begins only after {@code last}. */

@@ -13,6 +13,9 @@ public class StorageException extends RuntimeException {
                     + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
                     + " node. It comes back empty, and votes only after it has caught up";
 
+    /** Advice for corruption of which no peer has an intact copy. */
+    public static final String RESTORE = "To recover: restore a backup, as docs/backup.md#restore-a-backup describes";
+
     private static final long serialVersionUID = 1L;
 
     public StorageException(String message) {

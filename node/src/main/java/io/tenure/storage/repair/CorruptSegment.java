@@ -101,6 +101,9 @@ final class CorruptSegment implements SegmentScan.Findings {
 
             @Override
             public void damage(long line, long each, String problem) {}
+
+            @Override
+            public void missing(long line, long first, long last) {}
         };
         readAgain(finder, EntryId.NONE.term());
         return term[0];
@@ -120,6 +123,18 @@ final class CorruptSegment implements SegmentScan.Findings {
         damaged++;
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(text + ", line " + line + " (entry " + entryIndex + "): " + problem);
+        }
+    }
+
+    @Override
+    public void missing(long line, long first, long last) {
+        long listed = Math.min(last, first + PROBLEMS_MAX - 1);
+        for (long each = first; each <= listed; each++) {
+            damage(line + each - first, each, SegmentScan.MISSING);
+        }
+        if (listed < last) {
+            damage.append(listed + 1, last);
+            damaged += last - listed;
         }
     }
 

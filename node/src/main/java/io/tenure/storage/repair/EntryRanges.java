@@ -18,6 +18,12 @@ final class EntryRanges {
         ranges.put(first, after == null ? index : after);
     }
 
+    /** Adds a range that lies above all indexes in this set. */
+    void append(long first, long last) {
+        add(first);
+        ranges.put(ranges.lastKey(), last);
+    }
+
     void clear() {
         ranges.clear();
     }

@@ -11,7 +11,6 @@ import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
-import io.tenure.storage.format.RecordReader;
 import io.tenure.storage.format.Segment;
 import io.tenure.storage.format.StorageException;
 import java.io.IOException;
@@ -32,7 +31,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     private static final int PIECE_BYTES = 1 << 16;
     private static final String NO_LEADER =
             "with fewer than three members, the others can't elect a leader to restore it. Nothing"
-                    + " was changed. To recover: restore a backup, as docs/backup.md describes. The log and"
+                    + " was changed. " + StorageException.RESTORE + ". The log and"
                     + " snapshot files that are still readable, on any member, are plain text";
 
     /** Once something was cut, as it had never been committed, or a snapshot took its place. */
@@ -111,44 +110,27 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
     }
 
     /**
-     * Where the log begins, if that can be told for sure: at the first entry, or right after the snapshot, whose last term is
-     * known. The first mark of a pair is the entry before the pair, and the checksum that the first record chains over is the
-     * one for which it is right. Null if only the snapshot is of use.
+     * Where the log begins, or null if only the snapshot is kept. A node that rejoins keeps its log only if the term before it is certain,
+     * because its peers have the entries. The only member of a cluster must keep every entry after the snapshot.
      */
-    private static LogStart logStartOfFiles(CorruptDirectory scan) throws IOException {
-        LogDirectory folder = scan.folder;
-        List<Long> rolled = folder.rolled();
-        boolean noSnapshot = scan.snapshot == null && scan.snapshotProblem == null;
-        if (noSnapshot || (!rolled.isEmpty() && rolled.get(0) == 1)) {
+    private LogStart logStartOfFiles(CorruptDirectory scan) throws IOException {
+        if (scan.snapshot == null && scan.snapshotProblem == null) {
             return LogStart.FIRST;
         }
         EntryId snapshotLast = scan.snapshot == null ? EntryId.NONE : scan.snapshot.last();
-        String text = rolled.isEmpty() ? folder.text() : folder.rolledText(rolled.get(0));
-        String index = rolled.isEmpty() ? folder.index() : folder.rolledIndex(rolled.get(0));
-        try (DiskFile lines = scan.disk.openIfThere(text);
-                DiskFile records = scan.disk.openIfThere(index)) {
-            IndexRecord first = new IndexRecord();
-            if (!new RecordReader(records).read(0, first)) {
-                return rolled.isEmpty() && lines.size() == 0 ? LogStart.after(snapshotLast) : LogStart.FIRST;
-            }
-            long base = rolled.isEmpty() ? first.mark() : rolled.get(0) - 1;
-            if (base == 0 && first.offset() == 0) {
-                return LogStart.FIRST;
-            }
-            byte[] line = RecordReader.readLine(lines, first.offset(), first);
-            if (line != null && scan.snapshot != null && base == snapshotLast.index()) {
-                return new LogStart(snapshotLast, first.offset(), ChecksumChain.checksumBefore(first, line));
-            }
-            if (scan.snapshot == null) {
-                throw undecided(folder, text);
-            }
+        LogStart start = LogStart.ofFiles(scan.disk, scan.folder, snapshotLast);
+        if (start != null && (start.equals(LogStart.FIRST) || start.base().equals(snapshotLast))) {
+            return start;
+        }
+        if (scan.snapshot != null && hardState.rejoining()) {
             return null;
         }
-    }
-
-    private static StorageException undecided(LogDirectory folder, String text) {
-        return new StorageException("Corrupt data: both copies of the metadata in " + folder.path()
-                + ", so the first index of " + text + " is unknown. Nothing was changed. " + StorageException.WAY_OUT);
+        if (start != null && start.base().index() < snapshotLast.index()) {
+            return start;
+        }
+        throw new StorageException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+                + ", and the snapshot or the start of the log. Nothing was changed. "
+                + (othersLead ? StorageException.WAY_OUT : StorageException.RESTORE));
     }
 
     /**

@@ -38,6 +38,7 @@ public final class JournalCheck {
     private long textBytes;
     private long tagsLost;
     private long mark;
+    private EntryId last = EntryId.NONE;
 
     /**
      * One case of corruption.
@@ -59,11 +60,20 @@ public final class JournalCheck {
      * @param terms the number of different terms among them
      * @param textBytes the size of their lines
      * @param mark the index up to which entries are proven to have been synced
+     * @param last the last valid entry of the log, or else of the snapshot; {@link EntryId#NONE} if there is none
+     * @param isRejoining whether the node has lost its state and has not caught up yet
      * @param problems the first hundred cases of corruption
      * @param notes findings that are not corruption, such as a torn write at the end
      */
     public record Report(
-            long entries, long terms, long textBytes, long mark, List<Problem> problems, List<String> notes) {
+            long entries,
+            long terms,
+            long textBytes,
+            long mark,
+            EntryId last,
+            boolean isRejoining,
+            List<Problem> problems,
+            List<String> notes) {
         /** Whether anything is not as it was written. */
         public boolean isDamaged() {
             return !problems.isEmpty();
@@ -135,7 +145,15 @@ public final class JournalCheck {
         if (tagsLost > 0) {
             notes.add(tagsLost + " writes lost their request IDs in a power failure");
         }
-        return new Report(entries, terms, textBytes, mark, List.copyOf(problems), List.copyOf(notes));
+        return new Report(
+                entries,
+                terms,
+                textBytes,
+                mark,
+                last,
+                metadata.hardState().rejoining(),
+                List.copyOf(problems),
+                List.copyOf(notes));
     }
 
     /** Returns the newer copy; if none is left, what can be told without. */
@@ -158,43 +176,53 @@ public final class JournalCheck {
             problems.add(new Problem(
                     folder.path(), 0, invalid + ". The other copy is intact; the next start replaces this one", true));
         }
-        notes.add(metadata.identity() + ", boot " + metadata.bootCount() + ", term "
+        notes.add(metadata.identity().plain() + ", boot " + metadata.bootCount() + ", term "
                 + metadata.hardState().term() + ", committed " + metadata.committed());
         return metadata;
     }
 
-    /** Without metadata: the log begins with the first pair that is there; what it chains over is not known. */
+    /** Where the log begins according to its files. A corrupt first entry is reported when the log is read. */
     private LogStart firstLeft() throws IOException {
+        EntryId snapshot = EntryId.NONE;
+        try {
+            if (disk.exists(folder.snapshot())) {
+                snapshot =
+                        new SnapshotReader(disk, folder.snapshot()).readHeader().last();
+            }
+        } catch (CorruptSnapshotException e) {
+            notes.add("without the metadata and the snapshot's header, the start of the log is uncertain");
+        }
+        LogStart start = LogStart.ofFiles(disk, folder, snapshot);
+        if (start != null) {
+            return start;
+        }
         List<Long> rolled = folder.rolled();
-        return rolled.isEmpty() || rolled.get(0) == 1
-                ? LogStart.FIRST
-                : new LogStart(new EntryId(rolled.get(0) - 1, 0), 0, 0);
+        return LogStart.after(rolled.isEmpty() ? snapshot : new EntryId(rolled.get(0) - 1, 0));
     }
 
     /** Returns the last entry that the snapshot includes. */
     private long checkSnapshot(Metadata metadata) throws IOException {
         String file = folder.snapshotOf(metadata.install());
         CountingValues values = new CountingValues();
-        long last = 0;
         try {
             SnapshotHeader header = walk.readSnapshot(metadata.install(), values);
             if (header != null) {
-                last = header.last().index();
-                notes.add(file + ": " + values.count + " keys, up to entry " + last + " of term "
-                        + header.last().term());
+                last = header.last();
+                notes.add(
+                        file + ": " + values.count + " keys, up to entry " + last.index() + " of term " + last.term());
             }
         } catch (CorruptSnapshotException e) {
             problem(file, e.line(), e.problem());
             return metadata.snapshotNeeded();
         }
-        if (last < metadata.snapshotNeeded()) {
+        if (last.index() < metadata.snapshotNeeded()) {
             problem(
                     file,
                     0,
-                    (last == 0 ? "it is missing" : "it ends at entry " + last) + ", though the log begins after entry "
-                            + metadata.snapshotNeeded());
+                    (last.index() == 0 ? "it is missing" : "it ends at entry " + last.index())
+                            + ", though the log begins after entry " + metadata.snapshotNeeded());
         }
-        return last;
+        return last.index();
     }
 
     private void problem(String file, long line, String text) {
@@ -226,11 +254,20 @@ public final class JournalCheck {
             terms += entry.term() != lastTerm ? 1 : 0;
             tagsLost += entry.kind() == Entry.Kind.WRITE && recordLost ? 1 : 0;
             lastTerm = entry.term();
+            if (index > last.index()) {
+                last = new EntryId(index, entry.term());
+            }
         }
 
         @Override
         public void damage(long line, long index, String problem) {
             problem(pair.text(), line, problem + " (entry " + index + ")");
+        }
+
+        @Override
+        public void missing(long line, long first, long last) {
+            String entries = first == last ? "entry " + first : "entries " + first + " to " + last;
+            problem(pair.text(), line, SegmentScan.MISSING + " (" + entries + ")");
         }
 
         @Override

@@ -204,7 +204,7 @@ final class UnreadableBlocksTest {
         assertThatThrownBy(() -> Repair.open(left, FOLDER, JournalFixture.IDENTITY, alone))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("the disk can't read " + TEXT + " from byte ")
-                .hasMessageContaining("restore a backup, as docs/backup.md describes");
+                .hasMessageContaining("restore a backup, as docs/backup.md#restore-a-backup describes");
         assertThat(files.contents()).isEqualTo(before);
     }
 

@@ -1,4 +1,4 @@
-package io.tenure.storage.repair;
+package io.tenure.storage.format;
 
 import io.tenure.storage.entry.IndexRecord;
 import java.nio.ByteBuffer;
