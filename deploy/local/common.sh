@@ -25,6 +25,15 @@ is_node() { # PID ID
   return 1
 }
 
+# Starts a node in the background, and leaves its PID in $!. Until the forked shell has become the node, is_node does not recognize it.
+# Therefore the process writes its own pid file, and the script that launched it watches it with is_alive.
+launch_node() { # DIR ID COMMAND...
+  # shellcheck disable=SC2016 # the new shell expands these
+  nohup sh -c 'echo $$ > "$0" && exec "$@"' "$1/node_$2.pid" "${@:3}" < /dev/null > "$1/node_$2.out" 2>&1 &
+}
+
+is_alive() { kill -0 "$1" 2> /dev/null; } # PID: of a child of this script
+
 # Stops a node with SIGTERM, and with SIGKILL if it does not exit in time. Does nothing if the node is not running.
 end_node() { # PID ID
   is_node "$1" "$2" || return 0

@@ -205,17 +205,24 @@ for id in "${ids[@]}"; do
 done
 
 pids=()
+launched=no
 settled=no # whether the nodes are to outlive this script
 
 stop_all() {
-  [ "${#pids[@]}" -gt 0 ] || return 0
-  # This uses the shell's job list, because a process that has just started does not look like a node yet.
-  for pid in $(jobs -pr); do kill -TERM "$pid" 2> /dev/null || true; done
-  for id in "${!pids[@]}"; do
-    end_node "${pids[id]}" "$id"
-    rm -f "$data/node_$id.pid"
+  local pid signal=TERM tenths=0
+  # This uses the shell's job list and repeats the signal, because a process that has just been forked does not look like a node yet,
+  # and can lose a signal.
+  for pid in $(jobs -p); do
+    while is_alive "$pid"; do
+      [ "$tenths" -lt "$end_tenths_max" ] || signal=KILL
+      # shellcheck disable=SC2046 # one word per process
+      kill -"$signal" "$pid" $(jobs -pr) 2> /dev/null
+      kill -CONT "$pid" 2> /dev/null # a paused process cannot exit
+      sleep 0.1
+      tenths=$((tenths + 1))
+    done
   done
-  pids=()
+  for id in "${ids[@]}"; do rm -f "$data/node_$id.pid"; done
 }
 
 last_lines() { # ID
@@ -228,7 +235,7 @@ leave() { # EXIT_CODE
   trap '' INT TERM HUP
   trap - EXIT
   set +e # the nodes must stop even if printing fails, for example on a full disk
-  if [ "$settled" = no ] && [ "${#pids[@]}" -gt 0 ]; then
+  if [ "$settled" = no ] && [ "$launched" = yes ]; then
     [ "$1" -eq 0 ] || printf '%s: stopping the nodes\n' "$me" >&2
     stop_all
   fi
@@ -239,16 +246,16 @@ trap 'say ""; say "Stopping ..."; leave 1' INT TERM HUP
 
 for id in "${ids[@]}"; do
   if [ "$conf_folder" != "$here" ]; then write_conf "$id"; fi
-  nohup "$java" "${node_jvm[@]}" -jar "$node_jar" --conf "$conf_folder/node$id.yaml" < /dev/null > "$data/node_$id.out" 2>&1 &
+  launched=yes
+  launch_node "$data" "$id" "$java" "${node_jvm[@]}" -jar "$node_jar" --conf "$conf_folder/node$id.yaml"
   pids+=("$!")
-  printf '%s\n' "$!" > "$data/node_$id.pid"
 done
 
 # ---------------------------------------------------------------------------------------------- wait for a leader
 
 check_alive() {
   for id in "${ids[@]}"; do
-    if ! kill -0 "${pids[id]}" 2> /dev/null; then
+    if ! is_alive "${pids[id]}"; then
       {
         printf '%s: node %s exited during startup.\n' "$me" "$id"
         last_lines "$id"
@@ -317,7 +324,7 @@ while [ -n "$left" ]; do
   wait $! || true
   still=""
   for id in $left; do
-    if kill -0 "${pids[id]}" 2> /dev/null; then
+    if is_alive "${pids[id]}"; then
       still="$still${still:+ }$id"
     else
       code=0

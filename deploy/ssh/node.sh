@@ -166,6 +166,7 @@ install_unit() { # ID
 }
 
 start_node() { # ID
+  local has_not_exited=(is_running "$1")
   is_running "$1" && {
     signal_node "$1" CONT # it may have been paused
     say "node $1 is already running"
@@ -180,13 +181,13 @@ start_node() { # ID
   else
     find_java
     read -r -a jvm <<< "$(sed -n 's/^TENURE_JVM=//p' "$here/node$1.env")"
-    nohup "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" --conf "$here/node$1.yaml" < /dev/null > "$here/node_$1.out" 2>&1 &
-    printf '%s\n' "$!" > "$here/node_$1.pid"
+    launch_node "$here" "$1" "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" --conf "$here/node$1.yaml"
+    has_not_exited=(is_alive "$!")
   fi
   address="$(client_address "$1" "$here/node$1.yaml")"
   deadline=$((SECONDS + start_seconds_max))
   until (exec 3<> "/dev/tcp/${address%:*}/${address##*:}") 2> /dev/null; do
-    is_running "$1" || {
+    "${has_not_exited[@]}" || {
       last_lines "$1" >&2
       fail "node $1 exited during startup on $(hostname)"
     }

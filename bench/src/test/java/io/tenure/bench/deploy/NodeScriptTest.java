@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
+import io.tenure.transport.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +75,31 @@ final class NodeScriptTest {
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
                 List.of("bash", folder.resolve("node.sh").toString(), command, "host:1,host:2", "0"));
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
+    }
+
+    /** On a busy machine, the forked shell may become the node only after the script has first looked at it. */
+    @Test
+    void aNodeThatIsSlowToLaunchIsNotReportedAsExited() throws Exception {
+        Path busy = Files.writeString(scratch.resolve("busy.sh"), """
+                sleep() { : > looked; command sleep "$@"; }
+                nohup() {
+                  until [ -e looked ]; do kill -0 $$ || exit; command sleep 0.05; done
+                  exec "$@"
+                }
+                """);
+        host.provide("java", JAVA + "\ncase \"$*\" in *--conf*) echo 'the node has run' ;; esac");
+        Files.writeString(folder.resolve("node0.runner"), "nohup\n");
+        Files.writeString(folder.resolve("node0.env"), "");
+        Files.writeString(
+                folder.resolve("node0.yaml"),
+                "  - {id: 0, client: \"127.0.0.1:%d\"}\n"
+                        .formatted(FreePorts.find(1).get(0)));
+        Shell started = Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of("JAVA_HOME", scratch.resolve("host").toString(), "BASH_ENV", busy.toString()),
+                List.of("bash", folder.resolve("node.sh").toString(), "start", "0"));
+        assertThat(started.output()).containsSubsequence("the node has run", "node 0 exited during startup");
     }
 
     private Path java(String place) throws Exception {

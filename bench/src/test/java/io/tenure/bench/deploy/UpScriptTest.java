@@ -256,6 +256,23 @@ final class UpScriptTest {
         }
     }
 
+    /** A shell that was just forked does not look like a node yet, and it can lose a signal to the handler that it inherited. */
+    @Test
+    void anInterruptionStopsANodeThatIsStillBeingLaunched() throws Exception {
+        taken.close();
+        Path busy = Files.writeString(scratch.resolve("busy.sh"), """
+                nohup() {
+                  trap 'trap - TERM' TERM
+                  sh -c 'echo $PPID' > forked.pid
+                  kill -TERM $$
+                  while [ -e forked.pid ]; do sleep 0.05; done
+                }
+                """);
+        environment.put("BASH_ENV", busy.toString());
+        assertThat(up("--nodes 1").output()).contains("up.sh: stopping the nodes");
+        assertThat(isAlive(tree.resolve("forked.pid"))).isFalse();
+    }
+
     @Test
     void pipesInTheDataDirectoryDoNotBlock() throws Exception {
         Path folder = Files.createDirectories(scratch.resolve("data/logs_node_0"));
