@@ -211,7 +211,7 @@ final class MainTest {
         assertThat(good.code).isZero();
         assertThat(good.err).isEmpty();
         assertThat(good.out)
-                .isEqualTo(data + ": entries 0, terms 0, bytes 0, last synced index 0\nnote: node 0 of"
+                .isEqualTo(data + ": entries 0, terms 0, bytes 0, last synced index 0\nlast entry: none\nnote: node 0 of"
                         + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
         assertThat(files(data)).isEqualTo(before);
 

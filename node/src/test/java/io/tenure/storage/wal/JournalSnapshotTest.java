@@ -88,7 +88,7 @@ final class JournalSnapshotTest {
         assertThat(seen.all)
                 .containsExactly(
                         "SnapshotHeader[last=EntryId[index=8, term=1], leasePromisedMillisMax=2500, evictedUpTo=0, "
-                                + "tagsLostUpTo=0, switchIndex=0, timeMillis=0]",
+                                + "tagsLostUpTo=0, switchIndex=0, timeMillis=0, restoredAt=0]",
                         "SessionRecord[id=7, forgottenUpTo=0, highest=1, lastIndex=1, indexes=[1], receipts=[]]",
                         "a=of 8",
                         "b=of 8",
