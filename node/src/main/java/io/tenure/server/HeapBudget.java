@@ -11,7 +11,7 @@ import java.lang.management.ManagementFactory;
  * @param directBytes the limit on direct memory
  * @param regionBytes the size of G1's regions, which large arrays occupy whole; 0 for other collectors
  */
-record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
+public record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     /** Twice what an empty replica uses for code, queues and buffers. */
     private static final long OVERHEAD_BYTES = 16 << 20;
 
@@ -26,7 +26,7 @@ record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
 
     private static final int CLIENTS_HEAP_SHARE = 8;
 
-    static HeapBudget ofThisJvm() {
+    public static HeapBudget ofThisJvm() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         if (jvm == null) {
@@ -41,7 +41,7 @@ record HeapBudget(long heapBytes, long directBytes, int regionBytes) {
     }
 
     /** The limits of each of so many replicas. */
-    MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
+    public MemoryBounds forReplica(int replicas, long logWindowBytesMax) {
         long bytes = heapBytes / replicas;
         long heldBytesMax = bytes / 4 * 3;
         long otherBytes = OVERHEAD_BYTES + 3 * bytes / SESSIONS_SHARE + logWindowBytesMax;

@@ -1,11 +1,13 @@
 package io.tenure.replica.backup;
 
+import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotVisitor;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
@@ -22,7 +24,8 @@ public final class BackupFile {
     /**
      * Reads the first line.
      *
-     * @throws StorageException if the file cannot be read or is not a backup; the message says why
+     * @throws CorruptionException if it is not the first line of a backup; the message says why
+     * @throws StorageException if the file cannot be read
      */
     public BackupFile(Disk disk, String path) {
         this.disk = disk;
@@ -35,7 +38,7 @@ public final class BackupFile {
         } catch (IOException e) {
             throw unreadable(e);
         } catch (IllegalArgumentException e) {
-            throw new StorageException(path + " is not a usable backup: " + e.getMessage());
+            throw new CorruptionException(path + " is not a usable backup: " + e.getMessage());
         }
     }
 
@@ -90,6 +93,23 @@ public final class BackupFile {
             throw new CorruptSnapshotException(path, e.line() + 1, e.problem());
         } catch (IOException e) {
             throw unreadable(e);
+        }
+    }
+
+    /**
+     * Loads the keys and values.
+     *
+     * @throws StorageException if the file is corrupt, cannot be read or does not fit in memory
+     */
+    public SavedState load(MemoryBounds memory) {
+        StateLoader loader = new StateLoader(memory);
+        try {
+            SnapshotHeader snapshot = read(loader);
+            loader.finishSnapshot();
+            return new SavedState(loader.store, snapshot.last(), snapshot.last().index(), snapshot.timeMillis(), false);
+        } catch (CorruptSnapshotException e) {
+            throw new StorageException(
+                    "the backup is corrupt or incomplete: " + e.getMessage() + ". Use another backup");
         }
     }
 

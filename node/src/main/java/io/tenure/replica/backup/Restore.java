@@ -7,41 +7,56 @@ import io.tenure.model.SnapshotValues;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.LogDirectory;
-import io.tenure.storage.format.MembersFile;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.snapshot.SnapshotWriter;
-import io.tenure.storage.wal.Journal;
-import io.tenure.storage.wal.JournalLimits;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates the data directory of a new one-member cluster from a {@link SavedState}. The metadata is written last, so an interrupted
- * restore can be repeated.
+ * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory has a
+ * marker that keeps a node from starting and lets the restore be repeated.
  *
  * <p>The new log begins at the wall clock in microseconds. No log grows by a million entries a second, so revisions and fencing tokens
  * are higher than any that the old cluster, or an earlier restore of the same backup, has issued.
  */
 public final class Restore {
+    /** The clocks of the machines that take a backup and restore it may differ by this much. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
+    /** What was restored, and the index after which the new log begins. */
+    public record Created(int keys, long baseIndex) {}
+
     private final Disk disk;
     private final Settings settings;
     private final LogDirectory directory;
+    private final Clock clock;
+    private final boolean ignoresClock;
 
     /**
      * Checks the settings and the target directory, and changes nothing.
      *
-     * @throws io.tenure.config.SettingsException if the settings list several members
+     * @param ignoresClock whether a clock that is behind the old data is accepted
+     * @throws io.tenure.config.SettingsException if the settings list several members or forbid the format
      * @throws StorageException if the directory has data
      */
-    public Restore(Disk disk, Settings settings) {
+    public Restore(Disk disk, Settings settings, Clock clock, boolean ignoresClock) {
+        this.clock = clock;
+        this.ignoresClock = ignoresClock;
         this.disk = disk;
         this.settings = settings;
         directory = new LogDirectory(disk, settings.nodeFolder());
@@ -52,6 +67,14 @@ public final class Restore {
                             settings.members().size() + " of them",
                             "a restored cluster begins with one member, so that no two nodes can start from different data",
                             "only this node");
+        }
+        if (settings.formatMax() < Format.LATEST) {
+            throw settings.source()
+                    .refuse(
+                            "formatMax",
+                            Integer.toString(settings.formatMax()),
+                            "a restored cluster always has the latest format",
+                            "no formatMax");
         }
         requireEmpty();
     }
@@ -68,10 +91,26 @@ public final class Restore {
         }
     }
 
+    /** Refuses a clock that is clearly behind the one of the machine that took the backup. */
+    public void requireClockAfter(Instant backupTime) {
+        requireClockAfter(backupTime.minus(CLOCK_SKEW_MAX), "the backup was taken at " + backupTime);
+    }
+
+    private void requireClockAfter(Instant earliest, String evidence) {
+        Instant now = clock.instant();
+        if (!ignoresClock && !now.isAfter(earliest)) {
+            throw new StorageException("the clock of this machine shows " + now.truncatedTo(ChronoUnit.SECONDS)
+                    + ", but "
+                    + evidence + ". New revisions are taken from the clock, so fencing tokens could repeat. Correct the"
+                    + " clock. If it is right and the earlier one was wrong, add --ignore-clock");
+        }
+    }
+
     private void requireEmpty() {
         try {
             String path = directory.path();
             if (disk.exists(path)
+                    && !directory.hasUnfinishedRestore()
                     && (directory.isUsed() || disk.list(path).stream().anyMatch(MetadataFiles.NAMES::contains))) {
                 throw new StorageException(
                         path
@@ -83,40 +122,50 @@ public final class Restore {
     }
 
     /**
-     * Writes the directory, syncs it and reads it back.
-     *
-     * @return the index after which the new log begins
+     * Marks the directory, then loads the old data, writes them, syncs them and reads them back. After any failure, the directory stays
+     * marked.
      */
-    public long write(SavedState state, Instant now, RandomGenerator random) {
-        requireNewClusterId(state.clusterId());
-        long wallMicros = TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli());
-        EntryId base = new EntryId(
-                Math.max(wallMicros, state.last().index() + 1), state.last().term());
-        DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
+    public Created run(Supplier<SavedState> source, RandomGenerator random) {
         try {
             directory.create();
-            new MembersFile(disk, directory.path(), settings.nodeId())
-                    .hold(settings.memberIds(), settings.source().fileName());
             Closeable lock = disk.lock(directory.path());
             try (lock) {
                 requireEmpty();
-                writeSnapshot(state, base);
-                new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), state.timeMillis()));
+                directory.beginRestore();
                 directory.forceNames();
                 directory.forceDataName();
-                new MetadataFiles(disk, directory.path())
-                        .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                                .withInstall(base));
+                Created created = write(source.get(), random);
+                directory.finishRestore();
+                return created;
             }
-            // Opening the journal verifies the snapshot and finishes its installation, as after a crash.
-            JournalLimits limits = new JournalLimits(
-                    settings.limits().segmentBytes(), settings.limits().logWindowBytesMax());
-            Journal.open(disk, directory.path(), identity, limits, random, (index, entry, committed, tagLost) -> {})
-                    .close();
         } catch (IOException e) {
             throw StorageException.unusable(directory.path(), e);
+        } catch (CorruptSnapshotException e) {
+            throw new StorageException("the disk has returned other data than were written: " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            throw new StorageException(StateLoader.HEAP_TOO_SMALL);
         }
-        return base.index();
+    }
+
+    private Created write(SavedState state, RandomGenerator random) throws IOException {
+        Instant lastAsTime = Instant.EPOCH.plus(state.last().index(), ChronoUnit.MICROS);
+        requireClockAfter(
+                lastAsTime,
+                "the old cluster was itself restored at about " + lastAsTime.truncatedTo(ChronoUnit.SECONDS));
+        long wallMicros = TimeUnit.MILLISECONDS.toMicros(clock.millis());
+        EntryId base = new EntryId(
+                Math.max(wallMicros, state.last().index() + 1), state.last().term());
+        writeSnapshot(state, base);
+        new SnapshotReader(disk, directory.snapshot()).read(new SnapshotReader.Ignoring());
+        directory.createFiles();
+        new TimeFile(disk, directory.path()).write(TimeReading.of(TimeReading.ZERO.term(), state.timeMillis()));
+        DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
+        new MetadataFiles(disk, directory.path())
+                .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
+                        .withSwitchAt(state.store().switchIndex())
+                        .withInstall(base)
+                        .withInstalled());
+        return new Created(state.store().size(), base.index());
     }
 
     /** Sessions are dropped. Keys keep their revisions, and keys of format 1 get their first. */
@@ -134,6 +183,6 @@ public final class Restore {
             }
             writer.finish();
         }
-        directory.rename(directory.path() + '/' + SnapshotWriter.TEMPORARY, directory.incomingSnapshot());
+        directory.rename(directory.path() + '/' + SnapshotWriter.TEMPORARY, directory.snapshot());
     }
 }

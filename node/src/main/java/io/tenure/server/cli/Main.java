@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +72,9 @@ final class Main implements Callable<Integer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
+
+    /** Operators look for these next to restore and verify. */
+    private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "status");
 
     private final NodeProcess.Starter starter;
 
@@ -222,6 +226,10 @@ final class Main implements Callable<Integer> {
         String message = refused.getMessage();
         if (refused instanceof UnmatchedArgumentException unmatched) {
             String argument = unmatched.getUnmatched().get(0);
+            if (line.getParent() == null && KV_COMMANDS.contains(argument)) {
+                print(line, argument + " is a command of the client. Run \"kv " + argument + "\"");
+                return REFUSED;
+            }
             message = (argument.startsWith("-") ? "unknown option " : "unexpected argument ")
                     + SettingsException.quote(argument);
         }

@@ -2,24 +2,24 @@ package io.tenure.server.cli;
 
 import io.tenure.command.FileNames;
 import io.tenure.config.Settings;
-import io.tenure.protocol.BlockingLink;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.NodeStatus;
-import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
+import io.tenure.replica.backup.Survivor;
+import io.tenure.server.HeapBudget;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,8 +47,14 @@ final class RestoreCommands {
                         "The settings of the new node. They need a new clusterId, only this node in members, and an unused dataDir.")
         private String conf;
 
-        /** Loads the old data, and prints what they are. */
-        abstract SavedState load(Restore restore, PrintWriter out);
+        @Option(
+                names = "--ignore-clock",
+                description =
+                        "Continue although this machine's clock is behind the old data. Fencing tokens may repeat.")
+        private boolean ignoresClock;
+
+        /** Checks the old data, prints what they are, and runs the restore. */
+        abstract Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out);
 
         @Override
         public final Integer call() {
@@ -57,17 +63,13 @@ final class RestoreCommands {
             }
             Settings settings = Settings.load(conf);
             PrintWriter out = spec.commandLine().getOut();
-            Restore restore = new Restore(disk, settings);
-            try {
-                SavedState state = load(restore, out);
-                long base = restore.write(state, Instant.now(), new SecureRandom());
-                out.println("Created cluster " + settings.clusterId() + " with "
-                        + state.store().size() + " keys in " + FileNames.inFull(settings.nodeFolder())
-                        + ". Its revisions continue after " + base + ".");
-            } catch (OutOfMemoryError e) {
-                throw new StorageException(
-                        "the keys and values do not fit in the heap. Repeat the command with the heap (-Xmx) of the old nodes");
-            }
+            Restore.Created created = create(
+                    new Restore(disk, settings, Clock.systemUTC(), ignoresClock),
+                    HeapBudget.ofThisJvm().forReplica(1, settings.limits().logWindowBytesMax()),
+                    out);
+            out.println("Created cluster " + settings.clusterId() + " with " + created.keys() + " keys in "
+                    + FileNames.inFull(settings.nodeFolder()) + ". Its revisions continue after " + created.baseIndex()
+                    + ".");
             out.println("Next, start the node with these settings, and restart all clients.");
             out.flush();
             return CommandLine.ExitCode.OK;
@@ -86,13 +88,22 @@ final class RestoreCommands {
         private String file;
 
         @Override
-        SavedState load(Restore restore, PrintWriter out) {
+        Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out) {
+            if (VerifyCommand.isDirectory(file)) {
+                throw new StorageException(
+                        file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
+            }
             BackupFile backup = new BackupFile(disk, file);
-            restore.requireNewClusterId(backup.header().clusterId());
-            SavedState state = SavedState.of(backup);
-            out.println("Read the backup of cluster " + state.clusterId() + " from "
-                    + backup.header().time() + ", up to index " + state.last().index() + ".");
-            return state;
+            BackupHeader header = backup.header();
+            restore.requireNewClusterId(header.clusterId());
+            restore.requireClockAfter(header.time());
+            Supplier<SavedState> load = () -> {
+                SavedState state = backup.load(memory);
+                out.println("Read the backup of cluster " + header.clusterId() + " from " + header.time()
+                        + ", up to index " + state.last().index() + ".");
+                return state;
+            };
+            return restore.run(load, new SecureRandom());
         }
     }
 
@@ -100,14 +111,12 @@ final class RestoreCommands {
             name = "recover",
             description = {
                 "Creates the data directory of a new one-member cluster from that of a stopped member, after the majority was lost for good.",
-                "Use the survivor with the newest log. Its directory is not changed. Acknowledged writes that it lacks are lost."
+                "Use the survivor whose last entry has the highest term, and then the highest index, as \"tenure verify\" prints them. Its directory is not changed. Acknowledged writes that it lacks are lost."
             },
             mixinStandardHelpOptions = true,
             versionProvider = Main.Version.class,
             sortOptions = false)
     static final class FromSurvivor extends NewCluster {
-        private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
-
         @Option(
                 names = "--from",
                 paramLabel = "DIR",
@@ -119,25 +128,63 @@ final class RestoreCommands {
                 names = "--cluster",
                 paramLabel = "HOST:PORT",
                 split = ",",
+                required = true,
                 description =
-                        "The client addresses of the old cluster. The command refuses if one of them knows a leader.")
-        private List<String> oldCluster = List.of();
+                        "The client addresses of all old members. The command refuses if they have a leader or could elect one.")
+        private List<String> oldAddresses = List.of();
+
+        @Option(
+                names = "--allow-rejoining",
+                description =
+                        "Accept a survivor that had lost its data and has not caught up. It may lack many writes.")
+        private boolean allowsRejoining;
 
         @Override
-        SavedState load(Restore restore, PrintWriter out) {
-            List<HostPort> addresses = oldCluster.stream().map(this::parse).toList();
-            SavedState state = readLocked();
-            restore.requireNewClusterId(state.clusterId());
-            addresses.forEach(address -> probe(address, state, out));
-            out.println("Read the log of cluster " + state.clusterId() + " up to index "
+        Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out) {
+            List<HostPort> addresses = oldAddresses.stream().map(this::parse).toList();
+            if (addresses.isEmpty()) {
+                throw new ParameterException(spec.commandLine(), "--cluster has no address");
+            }
+            if (BackupFile.isOne(disk, from)) {
+                throw new StorageException(from + " is a backup, which \"tenure restore\" reads");
+            }
+            try {
+                Closeable lock = disk.lockForReading(from);
+                try (lock) {
+                    Survivor survivor = new Survivor(disk, from);
+                    restore.requireNewClusterId(survivor.identity().clusterId());
+                    requireCaughtUp(survivor);
+                    OldCluster old = new OldCluster(survivor.identity(), out);
+                    old.requireLostMajority(addresses);
+                    return restore.run(() -> load(survivor, old, memory, out), new SecureRandom());
+                }
+            } catch (IOException e) {
+                throw StorageException.unusable(from, e);
+            }
+        }
+
+        private void requireCaughtUp(Survivor survivor) {
+            if (survivor.isRejoining() && !allowsRejoining) {
+                throw new StorageException(
+                        survivor.identity() + " is rejoining: it had lost its data, and may lack many"
+                                + " writes. Use another member's data directory, or a backup. If there is neither, add --allow-rejoining");
+            }
+        }
+
+        private static SavedState load(Survivor survivor, OldCluster old, MemoryBounds memory, PrintWriter out) {
+            SavedState state = survivor.load(memory);
+            old.requireNothingCommittedAfter(state.last().index());
+            out.println("Read the log of cluster " + survivor.identity().clusterId() + " up to index "
                     + state.last().index() + " of term " + state.last().term() + ".");
             if (state.committedIndex() < state.last().index()) {
                 out.println("The entries after index " + state.committedIndex()
                         + " are included, although they may not have been acknowledged.");
             }
             out.println("Any write that the old cluster acknowledged without this member is lost.");
-            if (addresses.isEmpty()) {
-                out.println("Without --cluster, nothing has checked that the old cluster is down. Stop all its nodes.");
+            if (state.isTimeLost()) {
+                out.println("This member has no record of the cluster time, so its "
+                        + state.store().deadlines().size()
+                        + " keys with a TTL, including locks, may expire much too late. Check their TTLs.");
             }
             return state;
         }
@@ -147,37 +194,6 @@ final class RestoreCommands {
                 return HostPort.parse(address);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(spec.commandLine(), "--cluster is invalid: " + e.getMessage(), e);
-            }
-        }
-
-        private SavedState readLocked() {
-            try {
-                Closeable lock = disk.lockForReading(from);
-                try (lock) {
-                    return SavedState.ofDirectory(disk, from);
-                }
-            } catch (IOException e) {
-                throw StorageException.unusable(from, e);
-            }
-        }
-
-        private static void probe(HostPort address, SavedState state, PrintWriter out) {
-            try (BlockingLink link = new BlockingLink(PROBE_TIMEOUT)) {
-                String clusterId = link.connect(address).getClusterId();
-                if (!clusterId.equals(state.clusterId())) {
-                    throw new StorageException(address + " belongs to cluster " + clusterId + ", not to "
-                            + state.clusterId() + ". Check --cluster");
-                }
-                NodeStatus status = link.call(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
-                        .getStatus();
-                if (status.getLeaderId() >= 0) {
-                    throw new StorageException("the old cluster has a leader, as " + address
-                            + " reports, so it needs no recovery. Nothing was changed");
-                }
-                out.println(address + " is running without a leader, and its log ends at index " + status.getLastIndex()
-                        + ". Stop it.");
-            } catch (IOException e) {
-                out.println(address + " does not respond: " + e.getMessage());
             }
         }
     }

@@ -1,14 +1,17 @@
 package io.tenure.server.cli;
 
+import io.tenure.command.FileNames;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine;
@@ -40,7 +43,10 @@ final class VerifyCommand implements Callable<Integer> {
             description = "The node's data directory, such as /var/lib/tenure/logs_node_0.")
     private String folder;
 
-    @Parameters(paramLabel = "BACKUP", arity = "0..1", description = "A file that \"kv backup\" has written.")
+    @Parameters(
+            paramLabel = "BACKUP",
+            arity = "0..1",
+            description = "A file that \"kv backup\" has written, or a data directory.")
     private String backup;
 
     VerifyCommand(Disk disk) {
@@ -59,19 +65,23 @@ final class VerifyCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         String path = backup != null ? backup : folder;
-        boolean isBackup = backup != null || BackupFile.isOne(disk, path);
-        boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(out);
+        boolean isBackup = backup != null ? !isDirectory(path) : BackupFile.isOne(disk, path);
+        boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(path, out);
         out.println(isGood ? "good" : "damaged");
         out.flush();
         return isGood ? CommandLine.ExitCode.OK : Main.REFUSED;
     }
 
+    static boolean isDirectory(String path) {
+        return !path.isEmpty() && Files.isDirectory(FileNames.path(path));
+    }
+
     private boolean verifyBackup(String path, PrintWriter out) {
-        BackupFile file = new BackupFile(disk, path);
-        out.println(path + ": backup of cluster " + file.header().clusterId() + " from "
-                + file.header().time());
         LongAdder keys = new LongAdder();
         try {
+            BackupFile file = new BackupFile(disk, path);
+            out.println(path + ": backup of cluster " + file.header().clusterId() + " from "
+                    + file.header().time());
             SnapshotHeader snapshot = file.read(new SnapshotReader.Ignoring() {
                 @Override
                 public void value(byte[] keyValue) {
@@ -81,15 +91,15 @@ final class VerifyCommand implements Callable<Integer> {
             out.println("note: " + keys + " keys, up to entry "
                     + snapshot.last().index() + " of term " + snapshot.last().term());
             return true;
-        } catch (CorruptSnapshotException e) {
+        } catch (CorruptSnapshotException | CorruptionException e) {
             out.println("corrupt: " + e.getMessage());
             return false;
         }
     }
 
-    private boolean verifyDirectory(PrintWriter out) {
-        JournalCheck.Report report = JournalCheck.check(disk, folder);
-        out.println(folder + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
+    private boolean verifyDirectory(String path, PrintWriter out) {
+        JournalCheck.Report report = JournalCheck.check(disk, path);
+        out.println(path + ": entries " + report.entries() + ", terms " + report.terms() + ", bytes "
                 + report.textBytes() + ", last synced index " + report.mark());
         EntryId last = report.last();
         out.println(

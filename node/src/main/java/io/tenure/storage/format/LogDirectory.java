@@ -70,6 +70,9 @@ public final class LogDirectory {
     /** While it is there, all rewritten files are whole, and take their places whatever happens. */
     private static final String REWRITE_IS_WHOLE = "/rewrite-is-whole";
 
+    /** While it exists, the directory has only a part of a restored cluster, and no node may start from it. */
+    private static final String RESTORE_UNFINISHED = "/restore-unfinished";
+
     private final Disk disk;
     private final String path;
 
@@ -293,6 +296,37 @@ public final class LogDirectory {
         if (isWhole) {
             disk.forceFolder(path);
             delete(path + REWRITE_IS_WHOLE);
+        }
+    }
+
+    /** Durably marks the directory as incomplete, and deletes what an earlier restore has left in it. */
+    public void beginRestore() throws IOException {
+        createFile(path + RESTORE_UNFINISHED);
+        disk.forceFolder(path);
+        List<String> others = List.of(SNAPSHOT, MEMBERS, FORMATS, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
+        for (String name : disk.list(path)) {
+            if (others.contains(name)) {
+                disk.delete(path + '/' + name);
+            }
+        }
+        deleteLeftovers();
+        deleteAll();
+    }
+
+    /** Lets a node start from the directory, whose files are synced. */
+    public void finishRestore() throws IOException {
+        delete(path + RESTORE_UNFINISHED);
+    }
+
+    public boolean hasUnfinishedRestore() throws IOException {
+        return disk.exists(path + RESTORE_UNFINISHED);
+    }
+
+    /** A node that started from such a directory would lack keys, and would issue old fencing tokens again. */
+    public void requireNoUnfinishedRestore() throws IOException {
+        if (hasUnfinishedRestore()) {
+            throw new StorageException(path + " is incomplete, because \"tenure restore\" or \"tenure recover\" has not"
+                    + " finished. Repeat that command, or delete the directory to start with no data");
         }
     }
 

@@ -98,18 +98,19 @@ public final class JournalCheck {
      */
     public static Report check(Disk disk, String folder) {
         try {
-            if (!disk.exists(folder)) {
-                throw new StorageException(folder + " does not exist");
-            }
-            refuseParent(folder, disk.list(folder));
+            requireDataDirectory(disk, folder);
             return new JournalCheck(disk, folder).check();
         } catch (IOException e) {
             throw StorageException.unusable(folder, e);
         }
     }
 
-    /** The setting {@code dataDir} names the parent, which is easily taken for the data directory and would look corrupt. */
-    private static void refuseParent(String folder, List<String> names) {
+    /** Refuses a missing directory, and the parent that {@code dataDir} names, which would look corrupt. */
+    public static void requireDataDirectory(Disk disk, String folder) throws IOException {
+        if (!disk.exists(folder)) {
+            throw new StorageException(folder + " does not exist");
+        }
+        List<String> names = disk.list(folder);
         List<String> children = names.stream()
                 .filter(name -> name.matches("logs_node_\\d+"))
                 .sorted()
@@ -121,6 +122,10 @@ public final class JournalCheck {
     }
 
     private Report check() throws IOException {
+        if (folder.hasUnfinishedRestore()) {
+            problem(folder.path(), 0, "\"tenure restore\" or \"tenure recover\" has not finished. Repeat that command");
+            return new Report(0, 0, 0, 0, last, false, List.copyOf(problems), List.of());
+        }
         Metadata metadata = checkMetadata();
         mark = Math.max(metadata.committed(), checkSnapshot(metadata));
         if (metadata.install() == null) {

@@ -91,6 +91,7 @@ final class JournalRecovery {
     }
 
     Opened open() throws IOException {
+        folder.requireNoUnfinishedRestore();
         metadata = metadataFiles.read();
         if (metadata == null) {
             metadata = begin();

@@ -20,6 +20,8 @@ import io.tenure.client.WriteResult;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.MetadataFiles;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -167,14 +169,16 @@ final class BackupRestoreTest {
                 assertThat(tenure("verify", backup.toString()))
                         .as("byte %d", at)
                         .isEqualTo(Main.REFUSED);
-                assertThat(printed).contains(backup.toString()).doesNotContain("internal error");
+                assertThat(printed).contains(backup.toString()).endsWith("\ndamaged\n");
                 assertThat(tenure("restore", "--conf", conf, backup.toString())).isEqualTo(Main.REFUSED);
             }
         }
         Files.writeString(backup, new String(good, StandardCharsets.UTF_8).replace("\n", "\r\n"));
         assertRefused("converted to CRLF", "verify", backup.toString());
         assertRefused("does not exist", "verify", backup + ".missing");
-        assertThat(directory.resolve("restored")).doesNotExist();
+        assertThatThrownBy(() -> start("restored")).hasMessageContaining("Repeat that command");
+        Files.write(backup, good);
+        assertThat(restore("restored").get("key")).contains("value");
     }
 
     @Test
@@ -185,6 +189,9 @@ final class BackupRestoreTest {
         Files.writeString(two, "  - {id: 1, peer: '127.0.0.1:1', client: '127.0.0.1:2'}\n", StandardOpenOption.APPEND);
         assertRefused("begins with one member", "restore", "--conf", two.toString(), backup.toString());
         restore("used");
+        String used = directory.resolve("used/logs_node_0").toString();
+        assertRefused("\"tenure recover\" reads", "restore", "--conf", settings("other"), used);
+        assertRefused("Run \"kv backup\"", "backup", "file");
         assertRefused("already has data", "restore", "--conf", settings("used"), backup.toString());
     }
 
@@ -233,8 +240,19 @@ final class BackupRestoreTest {
         cluster.stop(survivor);
         cluster.leader();
         assertRefused("the old cluster has a leader", recover);
-        cluster.stop((survivor + 1) % 3);
+        assertRefused("--cluster", Arrays.copyOf(recover, recover.length - 2));
+        int other = (survivor + 1) % 3;
+        String[] wrongPort = recover.clone();
+        wrongPort[6] = "127.0.0.1:" + cluster.httpPort(other);
+        assertRefused("does not respond as a node's client port", wrongPort);
         cluster.stop((survivor + 2) % 3);
+        ClusterWithPorts.await("the loss of the leader", () -> {
+            assertThat(tenure(recover)).as(printed).isEqualTo(Main.REFUSED);
+            return printed.contains("are a majority");
+        });
+        cluster.stop(other);
+        assertThat(tenure("verify", from.toString())).as(printed).isZero();
+        assertThat(printed).contains("of cluster 'ports', boot").containsPattern("last entry: term \\d+, index \\d+");
         Files.writeString(from.resolve("time.txt"), "corrupt\n");
         Map<Path, String> before = contents(from);
 
@@ -246,6 +264,25 @@ final class BackupRestoreTest {
                 .extracting(KeyEntry::key)
                 .containsExactly("in a snapshot", "last");
         assertThat(recovered.add("lock", 1).revision()).isGreaterThan(token);
+    }
+
+    @Test
+    void aRejoiningSurvivorIsRefusedUnlessItIsAllowed() throws Exception {
+        ClusterWithPorts cluster = startOld(1, "");
+        cluster.client().set("key", "value");
+        cluster.stop(0);
+        String from = directory.resolve("old/logs_node_0").toString();
+        MetadataFiles metadata = new MetadataFiles(new FileDisk(), from);
+        metadata.write(metadata.read().rejoiningAs(7));
+        tenure("verify", from);
+        assertThat(printed).contains("this node is rejoining");
+
+        String address = cluster.client().options().addresses().get(0);
+        String[] recover = {
+            "recover", "--conf", settings("new"), "--from", from, "--cluster", address, "--allow-rejoining"
+        };
+        assertRefused("is rejoining", Arrays.copyOf(recover, recover.length - 1));
+        assertThat(tenure(recover)).as(printed).isZero();
     }
 
     private static Map<Path, String> contents(Path folder) throws IOException {

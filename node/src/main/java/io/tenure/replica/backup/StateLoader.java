@@ -1,0 +1,70 @@
+package io.tenure.replica.backup;
+
+import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.stage.Inbox;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.util.List;
+
+/** Fills a store from a snapshot and the log entries after it, within the memory that a node would have. */
+final class StateLoader extends SnapshotReader.Ignoring {
+    static final String HEAP_TOO_SMALL =
+            "the keys and values do not fit in the heap. Repeat the command with the heap (-Xmx) of the old nodes";
+
+    final StateMachine store;
+    private final Applier applier;
+    private EntryId last = EntryId.NONE;
+
+    StateLoader(MemoryBounds memory) {
+        store = new StateMachine(memory);
+        applier = new Applier(store, () -> 0, unused(), unused(), unused(), (index, entries, leader) -> {});
+    }
+
+    private static <T> Inbox<T> unused() {
+        return new Inbox<>(2, () -> {});
+    }
+
+    EntryId last() {
+        return last;
+    }
+
+    @Override
+    public void begin(SnapshotHeader header) {
+        store.startLoad();
+        store.loadSwitch(header.switchIndex());
+        last = header.last();
+    }
+
+    @Override
+    public void expect(long values) {
+        store.expect(values);
+    }
+
+    @Override
+    public void value(byte[] keyValue) {
+        store.load(keyValue);
+        requireMemory();
+    }
+
+    void finishSnapshot() {
+        store.finishLoad(last.index());
+    }
+
+    void apply(long index, Entry entry) {
+        applier.apply(index, List.of(entry));
+        last = new EntryId(index, entry.term());
+        requireMemory();
+    }
+
+    /** Large writes leave more garbage in the store than they clean up themselves. */
+    private void requireMemory() {
+        if (!store.cleanUntilItFits()) {
+            throw new StorageException(HEAP_TOO_SMALL);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.tenure.server.cli;
+
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.StorageException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Asks the nodes of a cluster whether it really needs {@code tenure recover}. Each refusal is a {@link StorageException}. */
+final class OldCluster {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final DirectoryIdentity survivor;
+    private final PrintWriter out;
+    private final Map<Integer, NodeStatus> running = new TreeMap<>();
+
+    OldCluster(DirectoryIdentity survivor, PrintWriter out) {
+        this.survivor = survivor;
+        this.out = out;
+    }
+
+    /** Refuses if the cluster has a leader, or would have a majority with the survivor, which was stopped for this command. */
+    void requireLostMajority(List<HostPort> addresses) {
+        for (HostPort address : addresses) {
+            if (acceptsConnections(address)) {
+                NodeStatus status = status(address);
+                if (status.getLeaderId() >= 0) {
+                    throw new StorageException("the old cluster has a leader, as " + address
+                            + " reports, so it needs no recovery. Nothing was changed");
+                }
+                running.put(status.getNodeId(), status);
+                out.println(address + " is running without a leader. Stop it before you start the new cluster.");
+            }
+        }
+        int available = running.size() + (running.containsKey(survivor.nodeId()) ? 0 : 1);
+        if (running.values().stream().anyMatch(status -> available > status.getMembersCount() / 2)) {
+            throw new StorageException(
+                    "node " + survivor.nodeId() + " and the running nodes " + running.keySet()
+                            + " are a majority, so the old cluster needs no recovery. Start node " + survivor.nodeId()
+                            + " again. If they cannot elect a leader, stop them all and repeat the command. Nothing was changed");
+        }
+    }
+
+    /** Refuses if a running node has committed entries that the survivor lacks. */
+    void requireNothingCommittedAfter(long lastIndex) {
+        for (NodeStatus status : running.values()) {
+            if (status.getCommitIndex() > lastIndex) {
+                throw new StorageException("node " + status.getNodeId() + " has committed writes up to index "
+                        + status.getCommitIndex() + ", but this log ends at " + lastIndex + ". Recover from that node");
+            }
+        }
+    }
+
+    private boolean acceptsConnections(HostPort address) {
+        String reason = "";
+        for (InetAddress each : resolve(address)) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(each, address.port()), (int) TIMEOUT.toMillis());
+                return true;
+            } catch (IOException e) {
+                reason = e.getMessage();
+            }
+        }
+        out.println(address + " is down: " + reason);
+        return false;
+    }
+
+    private static InetAddress[] resolve(HostPort address) {
+        try {
+            return InetAddress.getAllByName(address.host());
+        } catch (UnknownHostException e) {
+            throw new StorageException("the host " + address.host()
+                    + " in --cluster is unknown. Correct it, or leave it out if that machine no longer exists");
+        }
+    }
+
+    private NodeStatus status(HostPort address) {
+        try (BlockingLink link = new BlockingLink(TIMEOUT)) {
+            String clusterId = link.connect(address).getClusterId();
+            if (!clusterId.equals(survivor.clusterId())) {
+                throw new StorageException(address + " belongs to cluster " + clusterId + ", not to "
+                        + survivor.clusterId() + ". Check --cluster");
+            }
+            return link.call(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
+                    .getStatus();
+        } catch (IOException e) {
+            throw new StorageException(address + " accepts connections, but does not respond as a node's client port: "
+                    + e.getMessage() + ". --cluster needs the client addresses, not the peer, Redis or HTTP ports."
+                    + " If the address is right, stop that node");
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.tenure.replica.backup;
+
+import static io.tenure.storage.wal.JournalFixture.FOLDER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.config.Settings;
+import io.tenure.kv.store.MemoryBounds;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.CrashDisk;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.Journal;
+import io.tenure.storage.wal.JournalCheck;
+import io.tenure.storage.wal.JournalFixture;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class RestoreTest {
+    private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
+    private static final long NOW_MICROS = NOW.toEpochMilli() * 1000;
+    private static final String SETTINGS = """
+            nodeId: 0
+            clusterId: tenure
+            dataDir: data
+            members:
+              - {id: 0, peer: '127.0.0.1:7100', client: '127.0.0.1:7200'}
+            """;
+    private static final Settings PARSED = Settings.parse("new.yaml", SETTINGS);
+
+    private boolean hasLoaded;
+
+    @Test
+    void aFailureOfAnyDiskOperationLeavesNoDirectoryThatStartsEmpty() {
+        CrashDisk whole = new CrashDisk();
+        restore(whole, 500, false);
+        int refused = 0;
+        for (int call = 1; call <= whole.calls; call++) {
+            CrashDisk disk = interrupt(new CrashDisk(), call);
+            boolean hasBegun = hasLoaded;
+            for (CrashDisk.Unforced unforced : CrashDisk.Unforced.values()) {
+                CrashDisk left = disk.afterCrash(unforced, new Random(call));
+                if (hasBegun || !left.contents().isEmpty()) {
+                    refused += requireCompleteOrRefused(left) ? 0 : 1;
+                }
+            }
+        }
+        assertThat(refused).isGreaterThan(whole.calls);
+    }
+
+    @Test
+    void aRepeatedRestoreCanBeInterruptedToo() {
+        CrashDisk whole = new CrashDisk();
+        restore(whole, 500, false);
+        int beforeTheMarkerIsDeleted = whole.kinds.lastIndexOf("delete") + 1;
+        CrashDisk unfinished = interrupt(new CrashDisk(), beforeTheMarkerIsDeleted);
+        CrashDisk repeated = unfinished.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(1));
+        restore(repeated, 500, false);
+        for (int call = 1; call <= repeated.calls; call++) {
+            CrashDisk disk = unfinished.afterCrash(CrashDisk.Unforced.SURVIVES, new Random(1));
+            requireCompleteOrRefused(
+                    interrupt(disk, call).afterCrash(CrashDisk.Unforced.SURVIVES_IN_PART, new Random(call)));
+        }
+    }
+
+    @Test
+    void aClockThatIsBehindTheOldDataIsRefused() {
+        assertThatThrownBy(() -> restore(new CrashDisk(), NOW_MICROS + 5, false))
+                .hasMessageContaining("Correct the clock");
+        assertThat(restore(new CrashDisk(), NOW_MICROS + 5, true).baseIndex()).isEqualTo(NOW_MICROS + 6);
+
+        Restore restore = new Restore(new CrashDisk(), PARSED, Clock.fixed(NOW, ZoneOffset.UTC), false);
+        restore.requireClockAfter(NOW.plusSeconds(5));
+        assertThatThrownBy(() -> restore.requireClockAfter(NOW.plusSeconds(3600)))
+                .hasMessageContaining("the backup was taken at 2027-01-01T01:00:00Z");
+    }
+
+    @Test
+    void settingsThatForbidTheFormatAreRefused() {
+        Settings held = Settings.parse("new.yaml", SETTINGS + "formatMax: 1\n");
+        assertThatThrownBy(() -> new Restore(new CrashDisk(), held, Clock.systemUTC(), false))
+                .hasMessageContaining("formatMax");
+    }
+
+    private CrashDisk interrupt(CrashDisk disk, int call) {
+        disk.crashAt = call;
+        assertThatThrownBy(() -> restore(disk, 500, false)).isInstanceOf(CrashDisk.Crash.class);
+        return disk;
+    }
+
+    /** Returns whether the restore had finished. Otherwise it is repeated. */
+    private boolean requireCompleteOrRefused(CrashDisk disk) {
+        boolean isComplete = !JournalCheck.check(disk, FOLDER).isDamaged();
+        if (!isComplete) {
+            assertThatThrownBy(() -> JournalFixture.open(disk))
+                    .isExactlyInstanceOf(StorageException.class)
+                    .hasMessageContaining("Repeat that command");
+            restore(disk, 500, false);
+        }
+        try (Journal journal = JournalFixture.open(disk)) {
+            assertThat(journal.recovery().log().last()).isEqualTo(new EntryId(NOW_MICROS, 3));
+        }
+        SavedState state = new Survivor(disk, FOLDER).load(MemoryBounds.NONE);
+        assertThat(state.store().get("key 1")).isEqualTo("value1");
+        assertThat(state.timeMillis()).isEqualTo(9000);
+        return isComplete;
+    }
+
+    private Restore.Created restore(CrashDisk disk, long lastIndex, boolean ignoresClock) {
+        hasLoaded = false;
+        Restore restore = new Restore(disk, PARSED, Clock.fixed(NOW, ZoneOffset.UTC), ignoresClock);
+        return restore.run(() -> load(lastIndex), JournalFixture.random());
+    }
+
+    private SavedState load(long lastIndex) {
+        hasLoaded = true;
+        StateLoader loader = new StateLoader(MemoryBounds.NONE);
+        loader.apply(lastIndex, JournalFixture.set(1, 3));
+        return new SavedState(loader.store, loader.last(), lastIndex, 9000, false);
+    }
+}
