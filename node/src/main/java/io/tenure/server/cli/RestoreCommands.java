@@ -89,7 +89,7 @@ final class RestoreCommands {
 
         @Override
         Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out) {
-            if (VerifyCommand.isDirectory(file)) {
+            if (FileDisk.isDirectory(file)) {
                 throw new StorageException(
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
             }

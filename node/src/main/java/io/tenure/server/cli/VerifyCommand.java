@@ -1,6 +1,5 @@
 package io.tenure.server.cli;
 
-import io.tenure.command.FileNames;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
@@ -11,7 +10,6 @@ import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.wal.JournalCheck;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine;
@@ -65,15 +63,11 @@ final class VerifyCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         String path = backup != null ? backup : folder;
-        boolean isBackup = backup != null ? !isDirectory(path) : BackupFile.isOne(disk, path);
+        boolean isBackup = backup != null ? !FileDisk.isDirectory(path) : BackupFile.isOne(disk, path);
         boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(path, out);
         out.println(isGood ? "good" : "damaged");
         out.flush();
         return isGood ? CommandLine.ExitCode.OK : Main.REFUSED;
-    }
-
-    static boolean isDirectory(String path) {
-        return !path.isEmpty() && Files.isDirectory(FileNames.path(path));
     }
 
     private boolean verifyBackup(String path, PrintWriter out) {

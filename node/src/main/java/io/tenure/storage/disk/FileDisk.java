@@ -255,6 +255,11 @@ public final class FileDisk implements Disk {
         }
     }
 
+    /** Whether a name that a user has typed is that of a directory. */
+    public static boolean isDirectory(String path) {
+        return !path.isEmpty() && Files.isDirectory(FileNames.path(path));
+    }
+
     /**
      * Keeps a node from starting in the directory until the result is closed, without changing any file.
      *

@@ -7,6 +7,7 @@ import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.DirectoryScan;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -118,7 +119,7 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
             return LogStart.FIRST;
         }
         EntryId snapshotLast = scan.snapshot == null ? EntryId.NONE : scan.snapshot.last();
-        LogStart start = LogStart.ofFiles(scan.disk, scan.folder, snapshotLast);
+        LogStart start = new DirectoryScan(scan.disk, scan.folder).findLogStart(snapshotLast);
         if (start != null && (start.equals(LogStart.FIRST) || start.base().equals(snapshotLast))) {
             return start;
         }

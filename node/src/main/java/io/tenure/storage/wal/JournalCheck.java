@@ -197,7 +197,7 @@ public final class JournalCheck {
         } catch (CorruptSnapshotException e) {
             notes.add("without the metadata and the snapshot's header, the start of the log is uncertain");
         }
-        LogStart start = LogStart.ofFiles(disk, folder, snapshot);
+        LogStart start = walk.findLogStart(snapshot);
         if (start != null) {
             return start;
         }
