@@ -44,6 +44,7 @@ final class Commands {
                     List.of(
                             new Entry("health", ClusterCommands.Health.class),
                             new Entry("status", ClusterCommands.Status.class),
+                            new Entry("members", MembersCommand.class),
                             new Entry("slow", ClusterCommands.Slow.class),
                             new Entry("placement", ClusterCommands.Placement.class),
                             new Entry("transfer", ClusterCommands.Transfer.class))),

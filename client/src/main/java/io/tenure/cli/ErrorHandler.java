@@ -75,12 +75,13 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             return wrong.getMessage();
         }
         String first = unmatched.get(0);
-        boolean isRoot = line.getParent() == null;
+        boolean takesCommand = !line.getSubcommands().isEmpty();
+        boolean takesText = !takesCommand && !(line.getCommand() instanceof MembersCommand.Change);
         if (first.startsWith("-")) {
-            return "unknown option '" + first + "'" + (isRoot ? "" : "; " + END_OF_OPTIONS + usage(line));
+            return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
         }
-        if (!isRoot) {
-            return "unexpected argument '" + first + "'; quote text that contains spaces";
+        if (!takesCommand) {
+            return "unexpected argument '" + first + "'" + (takesText ? "; quote text that contains spaces" : "");
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();

@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
@@ -12,15 +13,21 @@ import picocli.CommandLine.Parameters;
         footerHeading = Subcommand.EXAMPLES,
         footer = "  kv help set")
 final class HelpCommand extends Subcommand {
-    @Parameters(paramLabel = "COMMAND", arity = "0..1", description = "The name of a command.")
-    private String command;
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..2",
+            description = "The name of a command, such as set or members add.")
+    private List<String> names = List.of();
 
     @Override
     public Integer call() {
         CommandLine root = spec.commandLine().getParent();
-        CommandLine asked = command == null ? root : root.getSubcommands().get(command);
-        if (asked == null) {
-            throw new ParameterException(root, "unknown command '" + command + "'");
+        CommandLine asked = root;
+        for (String name : names) {
+            asked = asked.getSubcommands().get(name);
+            if (asked == null) {
+                throw new ParameterException(root, "unknown command '" + String.join(" ", names) + "'");
+            }
         }
         asked.usage(kv.out());
         return Kv.DONE;

@@ -177,6 +177,7 @@ public final class Kv implements Callable<Integer> {
 
     /** In {@code kv set a -h}, the option may have been meant as the value, so exit code 0 would falsely report a write. */
     private static int runUnlessHelp(ParseResult parsed) {
+        // The arguments of "kv members add" are numbers, so there a help option is never meant as one of them.
         ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
         boolean asksForHelp = parsed.isUsageHelpRequested() || command.isUsageHelpRequested();
         if (asksForHelp && !command.matchedPositionals().isEmpty()) {

@@ -9,6 +9,7 @@ import io.tenure.client.logic.WriteId;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.MembersRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -358,6 +359,37 @@ abstract class Call<T> {
         @Override
         TenureException leave(String because, Throwable cause) {
             return new OutcomeUnknownException("outcome unknown: " + because, -1, -1, null, cause);
+        }
+    }
+
+    /** One request that lists the members or advances a change of them. */
+    static final class Members extends Call<ClientReply> {
+        private final MembersRequest request;
+        private final long pauseNanos;
+
+        Members(MembersRequest request, long pauseNanos, long deadlineNanos) {
+            super(deadlineNanos);
+            this.request = request;
+            this.pauseNanos = pauseNanos;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return logic.members(now, request, pauseNanos, deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Members members) {
+                future.complete(members.reply());
+            } else {
+                end(refusal((Result.Failed) result));
+            }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return new NotDoneException("not done: " + because, -1, -1, cause);
         }
     }
 

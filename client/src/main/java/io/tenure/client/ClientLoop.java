@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;

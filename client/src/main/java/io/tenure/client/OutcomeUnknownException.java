@@ -16,7 +16,7 @@ public final class OutcomeUnknownException extends TenureException {
         this.requestId = requestId;
     }
 
-    /** Returns the request ID to pass to {@link TenureClient#ask}. It is empty only for a leadership transfer, which is not a write. */
+    /** Returns the request ID to pass to {@link TenureClient#ask}. It is empty for a leadership transfer or a change of members. */
     public Optional<RequestId> requestId() {
         return Optional.ofNullable(requestId);
     }

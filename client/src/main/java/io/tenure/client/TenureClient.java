@@ -2,6 +2,9 @@ package io.tenure.client;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.RangeDeletion;
+import io.tenure.client.members.ChangeOptions;
+import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -377,6 +380,36 @@ public final class TenureClient implements AutoCloseable {
     /** The asynchronous form of {@link #transfer()}. */
     public CompletableFuture<TransferResult> transferAsync() {
         return startTransfer(-1).future;
+    }
+
+    /**
+     * Returns the voters and learners in the order of their IDs, as the leader sees them.
+     *
+     * @throws NotDoneException if no leader responds
+     */
+    public List<Member> members() {
+        return new MemberRequests(loop, this::await).list();
+    }
+
+    /** Like {@link #changeMembers(MemberChange, ChangeOptions)}, with {@link ChangeOptions#DEFAULT}. */
+    public List<Member> changeMembers(MemberChange change) {
+        return changeMembers(change, ChangeOptions.DEFAULT);
+    }
+
+    /**
+     * Changes the members, waits until the change is committed, and returns the resulting members. The cluster keeps serving, and the
+     * call continues if the leader changes. It is always safe to repeat: a change that has already been made succeeds at once.
+     *
+     * @throws InvalidRequestException if the leader refuses the change; the message gives the reason
+     * @throws NotDoneException if no leader responds to the first request within {@link ClientOptions#timeout}
+     * @throws OutcomeUnknownException if the wait ends first. The message says what the change is waiting for. The change may still be
+     *     in progress; repeat the call to complete it.
+     */
+    public List<Member> changeMembers(MemberChange change, ChangeOptions changeOptions) {
+        return new MemberRequests(loop, this::await)
+                .change(
+                        Objects.requireNonNull(change, "change is null"),
+                        Objects.requireNonNull(changeOptions, "changeOptions is null"));
     }
 
     private static int requireNode(int node) {

@@ -388,7 +388,7 @@ class KvTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, backup, export, import, health, status, slow, placement, transfer, shell, help",
+                "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, backup, export, import, health, status, members, slow, placement, transfer, shell, help",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",

@@ -103,10 +103,15 @@ final class Delivery {
             giveUp(now, operation);
             return;
         }
+        operation.refusals++;
+        submitAt(now + retry.nanos(operation.refusals), operation);
+    }
+
+    /** Like {@link #submit}, but not before the given time. */
+    void submitAt(long atNanos, Operation operation) {
         operation.current = null;
         operation.state = State.DELAYED;
-        operation.refusals++;
-        timers.set(operation, Math.min(operation.deadlineNanos, now + retry.nanos(operation.refusals)));
+        timers.set(operation, Math.min(operation.deadlineNanos, atNanos));
     }
 
     void giveUp(long now, Operation operation) {

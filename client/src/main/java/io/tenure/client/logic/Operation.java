@@ -3,6 +3,7 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
@@ -49,6 +50,9 @@ final class Operation {
 
     /** Of a scan or a watch: all of it but its id. */
     ClientRequest ofSpan;
+
+    /** The request, if this operation lists or changes the members. */
+    MembersRequest members;
 
     /** Of a read of many. */
     List<ByteString> keys;

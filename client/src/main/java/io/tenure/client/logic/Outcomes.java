@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
@@ -65,6 +66,7 @@ final class Outcomes {
                                 : TransferRequest.newBuilder()
                                         .setTarget(operation.target)
                                         .build());
+            case MEMBERS -> request.setMembers(operation.members);
             case BACKUP, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
@@ -87,6 +89,7 @@ final class Outcomes {
                         reply.getRevision());
             case SCAN, WATCH -> new Result.Spanned(reply);
             case STATUS -> new Result.Status(reply.getStatus());
+            case MEMBERS -> new Result.Members(reply);
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("no result is defined for " + operation.kind);
         };
@@ -178,12 +181,20 @@ final class Outcomes {
     }
 
     /** Why a node calls a request invalid; one that reads only format 1 does not see what it does not know. */
-    static String whyInvalid(ClientReply reply) {
-        return reply.getReason().startsWith("a request needs an operation")
-                ? "node " + reply.getNodeId()
-                        + " runs an old version that supports only SET and GET of one key;"
-                        + " this operation is refused until all nodes are upgraded"
-                : reply.getReason();
+    static String whyInvalid(Operation operation, ClientReply reply) {
+        if (!isUnknownRequest(reply)) {
+            return reply.getReason();
+        }
+        return "node " + reply.getNodeId()
+                + (operation.kind == OperationCase.MEMBERS
+                        ? " runs an old version that cannot list or change members; upgrade all nodes first"
+                        : " runs an old version that supports only SET and GET of one key;"
+                                + " this operation is refused until all nodes are upgraded");
+    }
+
+    /** Whether the node's version does not know this kind of request. */
+    static boolean isUnknownRequest(ClientReply reply) {
+        return reply.getOutcome() == Outcome.INVALID && reply.getReason().startsWith("a request needs an operation");
     }
 
     /** An answer other than DONE, in a sentence. */

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
@@ -175,6 +176,17 @@ public final class RequestLogic {
         return submit(now, operation);
     }
 
+    /** Sends one request about the members to the leader, after a pause. Such a request is always safe to retry. */
+    public long members(long now, MembersRequest request, long pauseNanos, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.MEMBERS, now, deadlineNanos);
+        operation.members = request;
+        if (admit(operation)) {
+            delivery.submitAt(now + pauseNanos, operation);
+        }
+        wantTurn(now);
+        return operation.id;
+    }
+
     /** Up to which index the log is reflected in what this client was told at most: where its session stands. */
     public long seenIndex() {
         return seenIndex;
@@ -258,10 +270,24 @@ public final class RequestLogic {
         if (node != null && node.state == Node.State.CONNECTED) {
             Attempt attempt = delivery.take(now, node, reply.getId());
             if (attempt != null) {
-                answered(now, attempt, reply);
+                answered(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
             }
         }
         wantTurn(now);
+    }
+
+    /** Only the leader must know requests about the members. It can list them, and remove a node that was never upgraded. */
+    private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
+        return attempt.operation().kind == OperationCase.MEMBERS
+                && Outcomes.isUnknownRequest(reply)
+                && reply.getLeaderId() != reply.getNodeId();
+    }
+
+    private static ClientReply asNotLeader(ClientReply reply) {
+        return reply.toBuilder()
+                .setOutcome(Outcome.NOT_LEADER)
+                .setReason("it runs an old version; upgrade all nodes first")
+                .build();
     }
 
     /** Time passed. Needed at {@link #wakeAt()}; harmless at any time. */
@@ -355,7 +381,7 @@ public final class RequestLogic {
                 if (operation.kind == OperationCase.OPEN_SESSION) {
                     delivery.retryLater(now, operation);
                 } else {
-                    delivery.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(reply)));
+                    delivery.end(operation, Outcomes.invalid(operation, Outcomes.whyInvalid(operation, reply)));
                 }
             }
             default -> delivery.retryLater(now, operation);

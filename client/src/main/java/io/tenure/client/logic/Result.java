@@ -40,6 +40,9 @@ public sealed interface Result {
     /** A node's view of itself. */
     record Status(NodeStatus status) implements Result {}
 
+    /** The leader's response to a request about the members. */
+    record Members(ClientReply reply) implements Result {}
+
     /** The node leads. */
     record Transferred(int leader, long term) implements Result {}
 

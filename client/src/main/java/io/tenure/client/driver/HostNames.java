@@ -1,4 +1,4 @@
-package io.tenure.client;
+package io.tenure.client.driver;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * away as long; to change that for the whole process is the application's business. But it remembers by spelling, where name services
  * don't tell {@code node0} from {@code NODE0}: so each time another spelling is used, of as many as the letters allow.
  */
-final class HostNames {
+public final class HostNames {
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** More spellings bring nothing: a name is looked up every half second at most. */
     private static final int LETTERS_MAX = 6;
@@ -26,7 +26,7 @@ final class HostNames {
      *
      * @throws UnknownHostException if there is none
      */
-    InetAddress[] lookUp(String host) throws UnknownHostException {
+    public InetAddress[] lookUp(String host) throws UnknownHostException {
         long now = System.nanoTime();
         long eachNanos = REMEMBERED_NANOS >> letters(host);
         Spelling spelling = spellings.merge(
@@ -55,7 +55,7 @@ final class HostNames {
     }
 
     /** The name in one of its spellings, after the bits of {@code variant}; the first is its own. */
-    static String spelled(String host, int variant) {
+    public static String spelled(String host, int variant) {
         StringBuilder spelled = new StringBuilder(host);
         int letters = 0;
         for (int i = 0; i < spelled.length() && letters < LETTERS_MAX; i++) {

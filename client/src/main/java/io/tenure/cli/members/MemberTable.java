@@ -1,0 +1,85 @@
+package io.tenure.cli.members;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.client.members.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Formats a list of members as a table or as JSON. */
+public final class MemberTable {
+    private static final List<String> COLUMNS =
+            List.of("NODE", "ROLE", "PEER", "CLIENT", "REGION", "PRIORITY", "LAG", "PROMISE LEFT", "LAST HEARD", "");
+
+    private MemberTable() {}
+
+    /** Returns the headings, followed by one row for each member. */
+    public static List<List<String>> rows(List<Member> members) {
+        return Stream.concat(Stream.of(COLUMNS), members.stream().map(MemberTable::row))
+                .toList();
+    }
+
+    private static List<String> row(Member member) {
+        return List.of(
+                String.valueOf(member.id()),
+                member.role().name(),
+                member.peerAddress(),
+                member.clientAddress(),
+                member.region().isEmpty() ? "-" : member.region(),
+                String.valueOf(member.priority()),
+                String.valueOf(member.lagEntries()),
+                member.isLeader()
+                        ? "-"
+                        : member.promiseLeft().map(MemberTable::text).orElse("-"),
+                member.isLeader()
+                        ? "-"
+                        : member.lastHeard().map(age -> text(age) + " ago").orElse("never"),
+                remark(member));
+    }
+
+    private static String text(Duration time) {
+        return time.toSeconds() < 10 ? time.toMillis() + " ms" : time.toSeconds() + " s";
+    }
+
+    private static String remark(Member member) {
+        if (member.snapshotTotalBytes() > 0) {
+            return "receiving a snapshot: " + 100 * member.snapshotStoredBytes() / member.snapshotTotalBytes() + "%";
+        }
+        return member.isLeader() ? "leader" : "";
+    }
+
+    /** Writes the fields {@code leader} and {@code members} of a JSON object. */
+    public static void write(JsonGenerator json, List<Member> members) throws IOException {
+        writeNumber(
+                json,
+                "leader",
+                members.stream().filter(Member::isLeader).findFirst().map(leader -> (long) leader.id()));
+        json.writeArrayFieldStart("members");
+        for (Member member : members) {
+            json.writeStartObject();
+            json.writeNumberField("id", member.id());
+            json.writeStringField("role", member.role().name());
+            json.writeStringField("peer", member.peerAddress());
+            json.writeStringField("client", member.clientAddress());
+            json.writeStringField("region", member.region().isEmpty() ? null : member.region());
+            json.writeNumberField("priority", member.priority());
+            json.writeNumberField("lagEntries", member.lagEntries());
+            writeNumber(json, "promiseLeftMillis", member.promiseLeft().map(Duration::toMillis));
+            writeNumber(json, "lastHeardMillis", member.lastHeard().map(Duration::toMillis));
+            json.writeNumberField("snapshotStoredBytes", member.snapshotStoredBytes());
+            json.writeNumberField("snapshotTotalBytes", member.snapshotTotalBytes());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeNumber(JsonGenerator json, String name, Optional<Long> number) throws IOException {
+        if (number.isPresent()) {
+            json.writeNumberField(name, number.get());
+        } else {
+            json.writeNullField(name);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The output of {@code kv members}. */
+package io.tenure.cli.members;

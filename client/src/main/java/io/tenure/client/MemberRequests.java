@@ -1,0 +1,142 @@
+package io.tenure.client;
+
+import io.tenure.client.logic.MemberChangeLogic;
+import io.tenure.client.members.ChangeOptions;
+import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.MemberHealth;
+import io.tenure.protocol.proto.MemberRole;
+import io.tenure.protocol.proto.MemberUpdate;
+import io.tenure.protocol.proto.MembersRequest;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/** Lists and changes the members, on the calling thread. */
+final class MemberRequests {
+    private static final String ADVICE = "The change may still be in progress, and it is safe to repeat it.";
+
+    private final ClientLoop loop;
+    private final Function<Call<ClientReply>, ClientReply> await;
+
+    /** {@code await} runs a call and waits for its outcome. */
+    MemberRequests(ClientLoop loop, Function<Call<ClientReply>, ClientReply> await) {
+        this.loop = loop;
+        this.await = await;
+    }
+
+    List<Member> list() {
+        MembersRequest request = MembersRequest.newBuilder().setBasedOn(-1).build();
+        return members(await.apply(new Call.Members(request, 0, loop.deadlineNanos())));
+    }
+
+    List<Member> change(MemberChange change, ChangeOptions options) {
+        MemberChangeLogic logic = new MemberChangeLogic(
+                loop.now(),
+                request(change).setAllowFewVoters(options.allowsFewVoters()).build(),
+                options.timeout().map(time -> OptionalLong.of(time.toNanos())).orElse(OptionalLong.empty()));
+        ClientReply last = ClientReply.getDefaultInstance();
+        String reported = "";
+        do {
+            String waitingFor;
+            long deadlineNanos = Math.min(loop.deadlineNanos(), logic.deadlineNanos());
+            try {
+                last = send(logic, deadlineNanos);
+                if (last.getMembers().getDone()) {
+                    return members(last);
+                }
+                logic.onReply(loop.now(), last);
+                waitingFor = last.getMembers().getWaitingFor();
+            } catch (NotDoneException e) {
+                if (!logic.hasBegun()) {
+                    throw e;
+                }
+                if (loop.now() < deadlineNanos) {
+                    // The client was closed or is overloaded, or the thread was interrupted.
+                    throw unknown(e.getMessage().replaceFirst("^not done: ", ""), last, e);
+                }
+                // If the deadline of the change cut the request short, the leader is not to blame.
+                boolean isCutShort = loop.now() >= logic.deadlineNanos() && !reported.isEmpty();
+                waitingFor = isCutShort ? reported : "no leader is responding";
+            }
+            if (!waitingFor.isEmpty() && !waitingFor.equals(reported)) {
+                reported = waitingFor;
+                options.progress().accept(waitingFor);
+            }
+        } while (loop.now() < logic.deadlineNanos());
+        throw unknown(logic.whyGivenUp() + (reported.isEmpty() ? "" : ", because " + reported), last, null);
+    }
+
+    private ClientReply send(MemberChangeLogic logic, long deadlineNanos) {
+        // The pause is a part of the call, so it must leave time for the request even if the client's timeout is short.
+        long pauseNanos = Math.min(logic.pauseNanos(), (loop.deadlineNanos() - loop.now()) / 2);
+        return await.apply(new Call.Members(logic.request(), pauseNanos, deadlineNanos));
+    }
+
+    private static OutcomeUnknownException unknown(String reason, ClientReply last, Throwable cause) {
+        return new OutcomeUnknownException(
+                "outcome unknown: " + reason + ". " + ADVICE, last.getNodeId(), last.getTerm(), null, cause);
+    }
+
+    private static MembersRequest.Builder request(MemberChange change) {
+        if (change instanceof MemberChange.AddAndRemove ids) {
+            return MembersRequest.newBuilder().addAllAdd(ids.add()).addAllRemove(ids.remove());
+        }
+        MemberChange.Update update = (MemberChange.Update) change;
+        if (update.equals(MemberChange.update(update.id()))) {
+            throw new InvalidRequestException(
+                    "the update of node " + update.id()
+                            + " changes nothing; set an address, the region or the priority",
+                    -1,
+                    -1);
+        }
+        MemberUpdate.Builder wire = MemberUpdate.newBuilder().setNodeId(update.id());
+        update.peerAddress().ifPresent(wire::setPeerAddress);
+        update.clientAddress().ifPresent(wire::setClientAddress);
+        update.region().ifPresent(wire::setRegion);
+        update.priority().ifPresent(wire::setPriority);
+        return MembersRequest.newBuilder().setUpdate(wire);
+    }
+
+    private static List<Member> members(ClientReply reply) {
+        return reply.getMembers().getMembersList().stream()
+                .map(member -> member(member, reply.getNodeId()))
+                .sorted(Comparator.comparingInt(Member::id))
+                .toList();
+    }
+
+    private static Member member(io.tenure.protocol.proto.Member member, int leader) {
+        MemberHealth health = member.getHealth();
+        return new Member(
+                member.getNodeId(),
+                role(member.getRole()),
+                member.getNodeId() == leader,
+                member.getPeerAddress(),
+                member.getClientAddress(),
+                member.getRegion(),
+                member.getPriority(),
+                health.getLagEntries(),
+                duration(health.getPromiseLeftMillis()),
+                duration(health.getLastHeardMillis()),
+                health.getSnapshotStoredBytes(),
+                health.getSnapshotTotalBytes());
+    }
+
+    private static Member.Role role(MemberRole role) {
+        return switch (role) {
+            case VOTER -> Member.Role.VOTER;
+            case INCOMING -> Member.Role.INCOMING;
+            case OUTGOING -> Member.Role.OUTGOING;
+            // A role of a later version must not be counted as a vote.
+            case LEARNER, UNRECOGNIZED -> Member.Role.LEARNER;
+        };
+    }
+
+    private static Optional<Duration> duration(long millis) {
+        return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+}

@@ -1,0 +1,47 @@
+package io.tenure.client.members;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A member of the cluster, as the leader sees it.
+ *
+ * @param id the node ID, from 0 to 9999. IDs may have gaps, and are never reused.
+ * @param role whether it votes
+ * @param isLeader whether it is the leader that reported this list
+ * @param peerAddress the {@code host:port} at which other nodes reach it
+ * @param clientAddress the {@code host:port} at which clients reach it
+ * @param region its region, or an empty string if it has none
+ * @param priority how strongly it is preferred as the leader; a higher priority is preferred
+ * @param lagEntries the number of the leader's log entries that it has not acknowledged as synced
+ * @param promiseLeft the remaining time of its lease promise to the leader, or empty if it has no valid one
+ * @param lastHeard the age of the latest message that it has responded to, or empty if it has never responded to this leader
+ * @param snapshotStoredBytes how much it has stored of the snapshot that it is receiving, or 0 if it is receiving none
+ * @param snapshotTotalBytes the size of that snapshot, or 0 if it is receiving none
+ */
+public record Member(
+        int id,
+        Role role,
+        boolean isLeader,
+        String peerAddress,
+        String clientAddress,
+        String region,
+        int priority,
+        long lagEntries,
+        Optional<Duration> promiseLeft,
+        Optional<Duration> lastHeard,
+        long snapshotStoredBytes,
+        long snapshotTotalBytes) {
+
+    /** Whether a member votes. */
+    public enum Role {
+        /** It votes, and counts toward a majority. */
+        VOTER,
+        /** It receives the log and serves watches and follower reads, but does not vote. */
+        LEARNER,
+        /** A change that is in progress makes it a voter. */
+        INCOMING,
+        /** A change that is in progress removes it. */
+        OUTGOING
+    }
+}
