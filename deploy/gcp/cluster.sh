@@ -13,6 +13,7 @@ usage() {
 usage: deploy/gcp/cluster.sh COMMAND [options]
   make     creates the network, firewall rules, disks and machines that do not exist yet, and writes the inventory
   deploy   waits for the machines, copies the jars and settings, starts the nodes, and prints the status table
+  upgrade  copies the jars and keeps the settings; restarts one node at a time, the leader last, and only while all are healthy
   check    prints the status table; exits with 1 if a node does not respond or there is no leader
   start    starts the nodes
   stop     stops the nodes; the machines and disks remain, and are still billed
@@ -30,9 +31,14 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
   --user NAME          the ssh user to create on the machines (default: tenure-admin)
   --base-port P        node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
   --profile NAME       the timing profile: lan, geo or assignment (default: geo)
+  --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
+  --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
+                       These ports have no passwords. They stay open until you deploy with --no-redis or --no-http.
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
-  --wait SECONDS       how long to wait for the machines to become ready (default: 600)
+  --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
+                       each step (default: 90)
+  --without ID         for upgrade: leave out this node, whose machine is lost; may be repeated
   --yes                do not ask for confirmation
   --dry-run            print the commands without running them
 END
@@ -40,18 +46,23 @@ END
 
 command="${1:-}"
 case "$command" in
-  make | deploy | check | start | stop | delete) shift ;;
+  make | deploy | upgrade | check | start | stop | delete) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be make, deploy, check, start, stop or delete, not '$command'"
+    fail "the command must be make, deploy, upgrade, check, start, stop or delete, not '$command'"
     ;;
 esac
 read_options "$@"
 check_options
+case "$command" in
+  make | deploy) ;;
+  *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
+esac
+[ "$command" = upgrade ] || ! was_given --without || fail "--without is only for upgrade"
 state="${state:-tenure-gcp}"
 check_path --state "$state"
 if [ -e "$state" ] && [ ! -d "$state" ]; then fail "$state is not a directory"; fi
@@ -133,21 +144,32 @@ make() {
   fi
   if [ "$dry_run" = no ]; then printf '%s:%s\n' "$user" "$(cat "$state/id.pub")" > "$state/ssh-keys"; fi
   find_all
-  local last=$((${#zone_list[@]} - 1)) i region
-  local peers="$((base_port + 100))-$((base_port + 100 + last))" clients="$((base_port + 200))-$((base_port + 200 + last))"
+  local i region
   has "$networks" "$name" || gc compute networks create "$name" --subnet-mode=custom
   for ((i = 0; i < ${#region_list[@]}; i++)); do
     region="${region_list[i]}"
     make_region "$region" "$i"
   done
-  # A custom network refuses all incoming traffic that no rule allows.
-  has "$firewalls" "$name-cluster" || gc compute firewall-rules create "$name-cluster" "--network=$name" --direction=INGRESS \
-    --action=ALLOW "--rules=tcp:$peers,tcp:$clients" "--source-tags=$name" "--target-tags=$name"
+  open_ports
   # The range of Identity-Aware Proxy, which asks for a Google account before it lets ssh through.
   has "$firewalls" "$name-ssh" || gc compute firewall-rules create "$name-ssh" "--network=$name" --direction=INGRESS \
     --action=ALLOW --rules=tcp:22 --source-ranges=35.235.240.0/20 "--target-tags=$name"
   for ((i = 0; i < ${#zone_list[@]}; i++)); do make_machine "$i" "${zone_list[i]}"; done
   write_inventory
+}
+
+# A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the cluster's tag.
+open_ports() {
+  local port rules=""
+  for port in $(ports_of 0 "$base_port" "$redis" "$http"); do
+    rules="$rules${rules:+,}tcp:$port-$((port + ${#zone_list[@]} - 1))"
+  done
+  if has "$firewalls" "$name-cluster"; then
+    gc compute firewall-rules update "$name-cluster" "--allow=$rules"
+  else
+    gc compute firewall-rules create "$name-cluster" "--network=$name" --direction=INGRESS \
+      --action=ALLOW "--rules=$rules" "--source-tags=$name" "--target-tags=$name"
+  fi
 }
 
 # Before anything is created: not every zone offers every machine type, and few offer Arm.
@@ -260,6 +282,14 @@ ready() { # waits until each machine has mounted its disk and installed a JDK
   rm -f "$said"
 }
 
+change_ports() {
+  find_project
+  firewalls="$(list firewall-rules name 'network.basename()')"
+  [ "$dry_run" = no ] || firewalls="$name-cluster,$name"
+  open_ports
+  [ "$dry_run" = yes ] || remember "$state/cluster"
+}
+
 over_ssh() { # COMMAND
   if [ ! -f "$state/inventory" ]; then
     [ "$dry_run" = yes ] || fail "there is no $state/inventory; run $me make first"
@@ -271,11 +301,18 @@ over_ssh() { # COMMAND
       printf '%s %s 10.70.%s.2 %s\n' "$i" "${zone_list[i]%-*}" "$i" "$name-$i" >> "$state/inventory"
     done
   fi
-  local arguments=("$1" --inventory "$state/inventory" --base-port "$base_port" --cluster-id "$name" --profile "$profile")
-  [ -z "$settings" ] || arguments+=(--settings "$settings")
-  [ -z "$jvm" ] || arguments+=(--jvm "$jvm")
+  local option arguments=("$1" --inventory "$state/inventory" --base-port "$base_port" --cluster-id "$name" ${without[@]+"${without[@]}"})
+  # An upgrade keeps the nodes' settings, so it gets these options only to refuse them.
+  for option in profile settings jvm; do
+    if [ -n "${!option}" ] && { [ "$1" != upgrade ] || was_given "--$option"; }; then arguments+=("--$option" "${!option}"); fi
+  done
+  for option in redis http; do
+    if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
+  done
+  ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
   if [ "$1" = deploy ]; then
+    if was_given --redis || was_given --http; then change_ports; fi
     read_inventory "$state/inventory"
     set_up_ssh "$state/inventory" ""
     ready

@@ -15,13 +15,16 @@ profile=geo
 settings=""
 jvm=""
 wait_seconds=600
+redis=no
+http=no
+without=()
 yes=no
 
 read_options() { # ARGUMENT...
   while [ $# -gt 0 ]; do
     case "$1" in
       --name | --project | --regions | --zones | --machine-type | --disk-type | --disk-size | --state | --user | --base-port \
-        | --profile | --settings | --jvm | --wait)
+        | --profile | --settings | --jvm | --wait | --without)
         [ $# -ge 2 ] || fail "$1 needs a value"
         case "$1" in
           --name) name="$2" ;;
@@ -38,9 +41,18 @@ read_options() { # ARGUMENT...
           --settings) settings="$2" ;;
           --jvm) jvm="$2" ;;
           --wait) wait_seconds="$2" ;;
+          --without) without+=(--without "$2") ;;
         esac
         given="$given $1"
         shift 2
+        ;;
+      --redis | --http | --no-redis | --no-http)
+        case "$1" in
+          --no-*) printf -v "${1#--no-}" no ;;
+          *) printf -v "${1#--}" yes ;;
+        esac
+        given="$given --${1##*-}"
+        shift
         ;;
       --yes)
         yes=yes
@@ -60,11 +72,6 @@ read_options() { # ARGUMENT...
         ;;
     esac
   done
-}
-given=""
-was_given() { # OPTION
-  case "$given " in *" $1 "*) return 0 ;; esac
-  return 1
 }
 
 matches() { printf '%s\n' "$1" | LC_ALL=C grep -Eqx "$2"; } # VALUE REGEX; of one line only
@@ -135,8 +142,8 @@ set_zones() {
 }
 
 # The options of `make` are saved for the other commands.
-remembered="name project zones user base_port profile jvm machine_type disk_type disk_size"
-changeable=" profile jvm machine_type disk_type disk_size " # a new value applies to what is created or started later
+remembered="name project zones user base_port profile jvm machine_type disk_type disk_size redis http"
+changeable=" profile jvm machine_type disk_type disk_size redis http " # a new value applies to what is created or started later
 
 remember() { # FILE
   local key

@@ -7,6 +7,19 @@ fail() {
   exit 1
 }
 
+number() { # NAME VALUE FROM TO
+  case "$2" in '' | *[!0-9]* | 0?*) fail "$1 must be a number from $3 to $4, not '$2'" ;; esac
+  if [ "${#2}" -gt 6 ] || [ "$2" -lt "$3" ] || [ "$2" -gt "$4" ]; then
+    fail "$1 must be a number from $3 to $4, not '$2'"
+  fi
+}
+
+given="" # the options of the command line
+was_given() { # OPTION
+  case "$given " in *" $1 "*) return 0 ;; esac
+  return 1
+}
+
 # Prints the command line of a process, or nothing if the process does not exist.
 command_of() { # PID
   if [ -r "/proc/$1/cmdline" ]; then
@@ -73,6 +86,33 @@ check_path() { # OPTION PATH
   esac
 }
 
+# ---------------------------------------------------------------------------------------------- ports
+
+peer_port() { printf '%s' $(($2 + 100 + $1)); } # ID BASE_PORT
+client_port() { printf '%s' $(($2 + 200 + $1)); }
+redis_port() { printf '%s' $(($2 + 260 + $1)); }
+redis_cluster_port() { printf '%s' $(($2 + 270 + $1)); }
+http_port() { printf '%s' $(($2 + 280 + $1)); }
+
+ports_of() { # ID BASE_PORT REDIS HTTP: the last two are yes or no
+  local kind kinds="peer client"
+  [ "$3" = no ] || kinds="$kinds redis redis_cluster"
+  [ "$4" = no ] || kinds="$kinds http"
+  for kind in $kinds; do say "$("${kind}_port" "$1" "$2")"; done
+}
+
+# Refuses a port that does not exist, or that two nodes of one host would use. Standard input has a line "ID HOST" for each node.
+check_ports() { # BASE_PORT REDIS HTTP
+  local id host port problem
+  problem="$(while read -r id host; do
+    for port in $(ports_of "$id" "$@"); do say "$id $host $port"; done
+  done | awk '
+    $3 > 65535 { print "node " $1 " would use port " $3 ", but the highest port is 65535" }
+    ($2, $3) in user { print "nodes " user[$2, $3] " and " $1 " would both use port " $3 " on " $2 "; choose another ID for the new node" }
+    { user[$2, $3] = $1 }' | sed -n 1p)"
+  [ -z "$problem" ] || fail "$problem"
+}
+
 # ---------------------------------------------------------------------------------------------- java
 
 # Prints the major version of this java, or nothing if it does not run.
@@ -83,6 +123,34 @@ java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | h
 # Whether a table of `kv status` shows a leader and no unreachable node.
 shows_healthy() { # TABLE
   printf '%s\n' "$1" | awk '$3 == "LEADER" { leader = 1 } $3 == "UNREACHABLE" { down = 1 } END { exit !(leader && !down) }'
+}
+
+# Whether all nodes but those in $skipped follow one leader and have caught up. If so, it sets $leader. Under load the leader is always
+# ahead, so the goal is the highest commit index of the first healthy table.
+shows_caught_up() { # TABLE
+  local rows indexes
+  rows="$(printf '%s\n' "$1" | awk -v skipped=" $skipped " '!index(skipped, " " $1 " ")')"
+  shows_healthy "$rows" || return 1
+  # A node that has just restarted may know a high commit index before it has heard from the leader.
+  leader="$(printf '%s\n' "$rows" | awk 'below { print $5 } $1 == "NODE" { below = 1 }' | sort -u)"
+  case "$leader" in '' | *[!0-9]*) return 1 ;; esac
+  # Other cells contain spaces, so the column is found by the position of its heading.
+  indexes="$(printf '%s\n' "$rows" | awk 'at { split(substr($0, at), cells, " "); print cells[1] } $1 == "NODE" { at = index($0, "COMMIT") }' | sort -n)"
+  committed="${committed:-$(printf '%s\n' "$indexes" | tail -n 1)}"
+  [ "$(printf '%s\n' "$indexes" | sed -n 1p)" -ge "$committed" ]
+}
+
+await_caught_up() { # DEADLINE SKIPPED_IDS KV_COMMAND...: sets $table and $leader
+  committed=""
+  skipped="$2"
+  await_status "$1" shows_caught_up "${@:3}"
+}
+
+await_rejoined() { # DIR/logs_node_ID DEADLINE [as_root]
+  while [[ "$(read_small_file "$1/metadata.txt" "${3:-}")" = *"rejoining true"* ]]; do
+    [ "$SECONDS" -lt "$2" ] || return 1
+    sleep 0.3
+  done
 }
 
 # Runs `kv status` until CHECK accepts its table, and leaves the last table in $table. Callers print that one, so that the result and
@@ -154,6 +222,9 @@ members_on_host() { # DIR ID RUNNER: called by deploy/ssh/cluster.sh
 }
 
 in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # reads one ID per line, and prints them on one line
+
+# Prints the IDs of the members. Standard input has the output of members_of_folder.
+members_in() { cut -f 2 | tr ' ' '\n' | in_order; }
 
 # Refuses a member list that differs from the one in the data. Standard input has the output of members_of_folder.
 # Otherwise, the nodes with data and the empty nodes could each elect a leader.

@@ -6,18 +6,26 @@ root="$(cd "$here/../.." && pwd)"
 me="up.sh"
 # shellcheck source=deploy/local/common.sh
 . "$here/common.sh"
+# shellcheck source=deploy/local/changes.sh
+. "$here/changes.sh"
+# shellcheck source=deploy/local/running.sh
+. "$here/running.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--wait SECONDS] [--detach]
+       up.sh upgrade [--data DIR] [--wait SECONDS]
+Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
+  upgrade         restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
+
   --nodes N       the number of nodes, from 1 to 9 (default: 3)
   --data DIR      the cluster's data directory (default: ./assignment)
   --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
                   uses P+260+N for Redis, P+270+N for Redis Cluster and P+280+N for HTTP
   --profile NAME  the timing profile (default: lan)
-  --wait SECONDS  how long running nodes may take to become healthy before they are stopped (default: 300)
+  --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
 The script builds the jars first if one is missing or older than its sources. The heaps of all nodes together use up to a quarter
 of the machine's memory (deploy/jvm.options). TENURE_JAVA_OPTS or JAVA_OPTS adds JVM options; for example, -Xmx1g gives each node 1 GiB.
@@ -31,14 +39,16 @@ profile=lan
 wait_seconds=300
 detach=no
 
-number() { # NAME VALUE FROM TO
-  case "$2" in '' | *[!0-9]*) fail "$1 must be a number from $3 to $4, not '$2'" ;; esac
-  if [ "${#2}" -gt 5 ] || [ "$2" -lt "$3" ] || [ "$2" -gt "$4" ]; then
-    fail "$1 must be a number from $3 to $4, not '$2'"
-  fi
-}
+command=start
+case "${1:-}" in
+  upgrade)
+    command="$1"
+    shift
+    ;;
+esac
 
 while [ $# -gt 0 ]; do
+  given="$given $1"
   case "$1" in
     --nodes | --data | --base-port | --profile | --wait)
       [ $# -ge 2 ] || fail "$1 needs a value"
@@ -65,6 +75,9 @@ while [ $# -gt 0 ]; do
       ;;
   esac
 done
+for option in nodes base wait_seconds; do # leading zeros are allowed
+  if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi
+done
 number --nodes "$nodes" 1 9
 number --base-port "$base" 1024 65000
 number --wait "$wait_seconds" 1 86400
@@ -72,19 +85,42 @@ case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, ge
 [ -n "$data" ] || fail "--data must name a directory"
 check_path --data "$data"
 if [ -e "$data" ] && [ ! -d "$data" ]; then fail "--data $data is a file, not a directory"; fi
-ids=()
-for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
 
-refuse_other_members() {
-  local directory lines=""
+pid_of() { read_small_file "$data/node_$1.pid" || true; } # ID
+
+running_ids() {
+  local file
+  for file in "$data"/node_*.pid; do
+    if is_node "$(read_small_file "$file")" "$(id_of "$file")"; then say "$(id_of "$file")"; fi
+  done | in_order
+}
+
+is_being_changed() {
+  local pid
+  pid="$(read_small_file "$data/change.pid")" || return 1
+  [[ "$pid" =~ ^[0-9]+$ && "$(command_of "$pid")" = *up.sh* ]]
+}
+
+recorded_members() {
+  local directory
   for directory in "$data"/logs_node_*; do
     case "${directory##*/logs_node_}" in '' | *[!0-9]*) continue ;; esac # a directory that was renamed
-    lines="$lines$(members_of_folder "$directory")
-"
+    members_of_folder "$directory"
   done
-  check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data" <<< "$lines"
 }
-refuse_other_members
+
+ids=()
+if [ "$command" = start ]; then
+  for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
+  recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
+else
+  ! was_given --nodes || fail "--nodes is not an option of $command"
+  read_running_options
+  claim_cluster
+  read -r -a ids <<< "$(recorded_members | members_in)"
+  [ "${#ids[@]}" -gt 0 ] || fail "the nodes in $data have not formed a cluster yet"
+  nodes="${#ids[@]}"
+fi
 
 # ---------------------------------------------------------------------------------------------- tools
 
@@ -141,6 +177,7 @@ $(printf '%s\n' "$said" | sed 's/^/  java: /')"
   major="$(java_major "$java")"
   [ "${major:-0}" -ge 17 ] || fail "$java is Java ${major:-unknown}, but Tenure needs Java 17 or later"
 fi
+kv=("$java" "${kv_jvm[@]}" -jar "$kv_jar")
 
 # ---------------------------------------------------------------------------------------------- settings
 
@@ -148,9 +185,9 @@ mkdir -p "$data"
 members=""
 cluster=""
 for id in "${ids[@]}"; do
-  members="$members  - {id: $id, peer: \"127.0.0.1:$((base + 100 + id))\", client: \"127.0.0.1:$((base + 200 + id))\"}
+  members="$members  - {id: $id, peer: \"127.0.0.1:$(peer_port "$id" "$base")\", client: \"127.0.0.1:$(client_port "$id" "$base")\"}
 "
-  cluster="$cluster${cluster:+,}127.0.0.1:$((base + 200 + id))"
+  cluster="$cluster${cluster:+,}127.0.0.1:$(client_port "$id" "$base")"
 done
 
 conf_folder="$data"
@@ -165,14 +202,15 @@ clusterId: local
 members:
 ${members}dataDir: "$quoted"
 profile: $profile
-redis: {port: $((base + 260 + $1)), clusterPort: $((base + 270 + $1)), optional: true}
-http: {port: $((base + 280 + $1)), optional: true}
+redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
+http: {port: $(http_port "$1" "$base"), optional: true}
 END
 }
 
 # A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit is lost.
 write_conf() { # ID
   local file="$data/node$1.yaml" new count=1
+  [ "$conf_folder" != "$here" ] || return 0
   new="$(conf "$1")"
   if [ -e "$file" ]; then
     case "$(read_small_file "$file")" in '# Written by deploy/local/up.sh'*) ;; *) return 0 ;; esac
@@ -184,27 +222,66 @@ write_conf() { # ID
   printf '%s\n' "$new" > "$file"
 }
 
-# ---------------------------------------------------------------------------------------------- start
-
-for file in "$data"/node_*.pid; do
-  [ -e "$file" ] || continue
-  if is_node "$(read_small_file "$file")" "$(id_of "$file")"; then
-    fail "node $(id_of "$file") is already running in $data. Stop it with: deploy/local/down.sh --data $(printf %q "$data")"
-  fi
-  rm -f "$file"
-done
+# ---------------------------------------------------------------------------------------------- nodes
 
 taken() { (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
 
-for id in "${ids[@]}"; do
-  for port in $((base + 100 + id)) $((base + 200 + id)); do
+refuse_taken_ports() { # ID
+  local port
+  for port in $(ports_of "$1" "$base" no no); do
     if taken "$port"; then
       fail "port $port is in use by another program. Stop that program, or choose other ports with --base-port."
     fi
   done
-done
+}
 
-pids=()
+# The nodes run from a copy, because the next build would overwrite the jar while they load classes from it.
+install_jar() {
+  cp "$node_jar" "$data/node.jar.new"
+  mv -f "$data/node.jar.new" "$data/node.jar"
+}
+
+pids=() # of the nodes that this script has launched, by ID
+launch() { # ID
+  launch_node "$data" "$1" "$java" "${node_jvm[@]}" -jar "$data/node.jar" --conf "$conf_folder/node$1.yaml"
+  pids[$1]="$!"
+}
+
+last_lines() { # ID
+  printf 'The last lines of %s:\n' "$data/node_$1.out"
+  tail -n 10 "$data/node_$1.out" | sed 's/^/  /'
+}
+
+check_alive() { # ID...
+  local id
+  for id in "$@"; do
+    is_alive "${pids[id]}" || fail "node $id exited during startup.
+$(last_lines "$id")"
+  done
+}
+
+await_port() { # ID DEADLINE
+  until taken "$(client_port "$1" "$base")"; do
+    check_alive "$1"
+    [ "$SECONDS" -lt "$2" ] || return 1
+    sleep 0.1
+  done
+}
+
+if [ "$command" != start ]; then
+  install_jar
+  upgrade
+  exit 0
+fi
+
+# ---------------------------------------------------------------------------------------------- start
+
+id="$(running_ids)"
+[ -z "$id" ] || fail "node ${id%% *} is already running in $data. Stop it with: deploy/local/down.sh --data $(printf %q "$data")"
+rm -f "$data"/node_*.pid
+for id in "${ids[@]}"; do refuse_taken_ports "$id"; done
+install_jar
+
 launched=no
 settled=no # whether the nodes are to outlive this script
 
@@ -222,12 +299,9 @@ stop_all() {
       tenths=$((tenths + 1))
     done
   done
-  for id in "${ids[@]}"; do rm -f "$data/node_$id.pid"; done
-}
-
-last_lines() { # ID
-  printf 'The last lines of %s:\n' "$data/node_$1.out"
-  tail -n 10 "$data/node_$1.out" | sed 's/^/  /'
+  # Another up.sh may have restarted nodes meanwhile.
+  for id in $(running_ids); do end_node "$(pid_of "$id")" "$id"; done
+  rm -f "$data"/node_*.pid
 }
 
 # However this script exits, it leaves no node running that it has not reported to the user.
@@ -245,41 +319,22 @@ trap 'leave $?' EXIT
 trap 'say ""; say "Stopping ..."; leave 1' INT TERM HUP
 
 for id in "${ids[@]}"; do
-  if [ "$conf_folder" != "$here" ]; then write_conf "$id"; fi
+  write_conf "$id"
   launched=yes
-  launch_node "$data" "$id" "$java" "${node_jvm[@]}" -jar "$node_jar" --conf "$conf_folder/node$id.yaml"
-  pids+=("$!")
+  launch "$id"
 done
 
 # ---------------------------------------------------------------------------------------------- wait for a leader
 
-check_alive() {
-  for id in "${ids[@]}"; do
-    if ! is_alive "${pids[id]}"; then
-      {
-        printf '%s: node %s exited during startup.\n' "$me" "$id"
-        last_lines "$id"
-      } >&2
-      exit 1
-    fi
-  done
-}
-
 is_up() { # TABLE
-  check_alive
+  check_alive "${ids[@]}"
   shows_healthy "$1"
 }
 
 # Each status request starts a JVM, so wait for the ports first.
-deadline=$((SECONDS + 10#$wait_seconds))
-for id in "${ids[@]}"; do
-  until taken $((base + 200 + id)); do
-    check_alive
-    [ "$SECONDS" -lt "$deadline" ] || break
-    sleep 0.1
-  done
-done
-if ! await_status "$deadline" is_up "$java" "${kv_jvm[@]}" -jar "$kv_jar" --cluster "$cluster"; then
+deadline=$((SECONDS + wait_seconds))
+for id in "${ids[@]}"; do await_port "$id" "$deadline" || break; done
+if ! await_status "$deadline" is_up "${kv[@]}" --cluster "$cluster"; then
   {
     printf '%s: no healthy cluster after %s s. On a busy machine, or with much data, allow more with --wait.\n' "$me" "$wait_seconds"
     say "$table"
@@ -317,23 +372,20 @@ fi
 
 say "The cluster is running. Press Ctrl-C to stop it."
 trap 'say ""; say "Stopping ..."; leave 0' INT TERM HUP
-left="${ids[*]}"
-while [ -n "$left" ]; do
+while [ "${#pids[@]}" -gt 0 ] || is_being_changed || [ -n "$(running_ids)" ]; do
   # An interrupted wait runs the trap at once; an interrupted sleep would not.
   sleep 1 &
   wait $! || true
-  still=""
-  for id in $left; do
-    if is_alive "${pids[id]}"; then
-      still="$still${still:+ }$id"
-    else
-      code=0
-      wait "${pids[id]}" || code=$?
+  for id in ${pids[@]+"${!pids[@]}"}; do
+    ! is_alive "${pids[id]}" || continue
+    code=0
+    wait "${pids[id]}" || code=$?
+    if [ "$(pid_of "$id")" = "${pids[id]}" ] && ! is_being_changed; then
       say "Node $id exited with code $code."
       last_lines "$id"
       rm -f "$data/node_$id.pid"
     fi
+    unset "pids[id]"
   done
-  left="$still"
 done
 fail "all nodes have exited"

@@ -12,8 +12,10 @@ me="deploy/ssh/cluster.sh"
 usage() {
   cat << 'END'
 usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
-  deploy   copies the jars and settings, starts the nodes, and waits for a leader. Running nodes restart one at a time, and
-           only while all other nodes are healthy and have caught up. To restart them all at once, run stop first.
+  deploy   copies the jars and settings, starts the nodes, and waits for a leader. Running nodes restart as in an upgrade.
+           To restart them all at once, run stop first.
+  upgrade  copies the jars, and keeps the settings and JVM options that the nodes have. It restarts one node at a time, the
+           leader last, and only while all nodes are healthy and have caught up.
   check    prints the status table; exits with 1 if a node does not respond or there is no leader
   start    starts all nodes
   stop     stops all nodes
@@ -25,27 +27,31 @@ usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
   --cluster-id NAME  the name of the cluster (default: tenure)
   --profile NAME     the timing profile: lan, geo or assignment (default: geo)
   --bind ADDRESS     the address to listen on, if it differs from the one in the inventory; 0.0.0.0 means all interfaces
+  --redis            open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
+  --http             open port P+280+N for the HTTP API, metrics and health checks
   --settings FILE    additional settings for every node; see deploy/local/node0.yaml
   --jvm OPTIONS      JVM options that replace those of deploy/jvm.options (by default, the nodes on a host share a heap
                      of 40% of its memory)
   --runner NAME      auto, systemd or nohup (default: auto, which uses systemd on a host that has it and allows root access)
   --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
+  --wait SECONDS     how long to wait for a healthy cluster at each step (default: 90)
+  --without ID       for upgrade: leave out this node, whose host is lost; may be repeated
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
-The hosts need bash, tar and Java 17 or later. Traffic is not encrypted, so keep all ports on a private network.
+The hosts need bash, tar and Java 17 or later. There are no passwords and no encryption, so keep all ports on a private network.
 END
 }
 
 command="${1:-}"
 case "$command" in
-  deploy | check | start | stop | remove) shift ;;
+  deploy | upgrade | check | start | stop | remove) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be deploy, check, start, stop or remove, not '$command'"
+    fail "the command must be deploy, upgrade, check, start, stop or remove, not '$command'"
     ;;
 esac
 
@@ -57,14 +63,19 @@ profile=geo
 bind=""
 settings=""
 jvm=""
-jvm_given=no
 runner=auto
 dir=tenure
+redis=no
+http=no
+wait_seconds=90
+without=""
 yes=no
 
 while [ $# -gt 0 ]; do
+  given="$given $1"
   case "$1" in
-    --inventory | --ssh-config | --base-port | --cluster-id | --profile | --bind | --settings | --jvm | --runner | --dir)
+    --inventory | --ssh-config | --base-port | --cluster-id | --profile | --bind | --settings | --jvm | --runner | --dir \
+      | --wait | --without)
       [ $# -ge 2 ] || fail "$1 needs a value"
       case "$1" in
         --inventory) inventory="$2" ;;
@@ -74,17 +85,19 @@ while [ $# -gt 0 ]; do
         --profile) profile="$2" ;;
         --bind) bind="$2" ;;
         --settings) settings="$2" ;;
-        --jvm)
-          jvm="$2"
-          jvm_given=yes
-          ;;
+        --jvm) jvm="$2" ;;
         --runner) runner="$2" ;;
         --dir) dir="$2" ;;
+        --wait) wait_seconds="$2" ;;
+        --without)
+          number --without "$2" 0 9999
+          without="$without${without:+ }$2"
+          ;;
       esac
       shift 2
       ;;
-    --yes)
-      yes=yes
+    --yes | --redis | --http)
+      printf -v "${1#--}" yes
       shift
       ;;
     --dry-run)
@@ -104,6 +117,14 @@ done
 
 [ -n "$inventory" ] || fail "--inventory FILE is missing"
 number --base-port "$base_port" 1024 55000
+number --wait "$wait_seconds" 1 86400
+if [ "$command" = upgrade ]; then
+  for option in --profile --bind --redis --http --settings --jvm --runner; do
+    ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
+  done
+elif [ -n "$without" ]; then
+  fail "--without is only for upgrade"
+fi
 case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
 case "$bind" in *[!A-Za-z0-9._-]*) fail "--bind must be a host name or an IPv4 address, not '$bind'" ;; esac
@@ -113,14 +134,29 @@ case "$jvm" in *[!A-Za-z0-9._:=,@%+/\ -]*) fail "--jvm must be options without q
 case "$runner" in auto | systemd | nohup) ;; *) fail "--runner must be auto, systemd or nohup, not '$runner'" ;; esac
 case "$dir" in '' | / | -* | *..* | *[!A-Za-z0-9._/+-]*) fail "--dir must be a directory path without spaces or special characters, not '$dir'" ;; esac
 read_inventory "$inventory"
-for id in "${ids[@]}"; do
-  [ $((base_port + 200 + id)) -le 65535 ] || fail "node $id would use port $((base_port + 200 + id)), but the highest port is 65535"
+for ((i = 0; i < ${#ids[@]}; i++)); do say "${ids[i]} ${addresses[i]}"; done | check_ports "$base_port" "$redis" "$http"
+for id in $without; do
+  has_id "${ids[*]}" "$id" || fail "--without $id: $inventory has no node $id"
 done
+# The nodes whose hosts this command works on.
+nodes="$(ids_except "${ids[*]}" "$without")"
+[ -n "$nodes" ] || fail "--without leaves no node to upgrade"
 further=""
 if [ -n "$settings" ]; then further="$(text_of "$settings")" || exit 1; fi
+for option in redis http; do
+  if [ "${!option}" = yes ] && grep -q "^$option:" <<< "$further"; then
+    fail "--$option conflicts with the setting '$option' in $settings; leave out the option, and set the port and bindAddress in that file"
+  fi
+done
 set_up_ssh "$inventory" "$ssh_config"
 cluster="$(cluster_addresses "$base_port")"
-seconds_max=90
+
+index_of() { # ID: its position in the inventory
+  local i
+  for ((i = 0; i < ${#ids[@]}; i++)); do
+    if [ "${ids[i]}" = "$1" ]; then printf '%s' "$i"; fi
+  done
+}
 
 on_node() { # INDEX ARGUMENTS...: runs node.sh on that host
   local index="$1"
@@ -130,21 +166,27 @@ on_node() { # INDEX ARGUMENTS...: runs node.sh on that host
 
 host() { printf 'node %s (%s, %s)' "${ids[$1]}" "${regions[$1]}" "${destinations[$1]}"; } # INDEX
 
-# Checks the cluster from the first reachable host.
-check() { # SECONDS healthy|status
-  local i code
-  for ((i = 0; i < ${#ids[@]}; i++)); do
+on_any_node() { # ARGUMENTS...: runs node.sh on the first reachable host
+  local id code
+  for id in $nodes; do
     code=0
-    on_node "$i" "$2" "$cluster" "$1" || code=$?
+    on_node "$(index_of "$id")" "$@" || code=$?
     [ "$code" -eq 255 ] || return "$code" # ssh exits with 255 if it cannot connect
   done
   fail "none of the hosts is reachable with ssh"
 }
 
+refuse_unreachable() { # INDEX
+  local advice=""
+  [ "$command" != upgrade ] || advice=". If the host is lost, add --without ${ids[$1]}"
+  fail "$(host "$1") is unreachable; no node was changed$advice"
+}
+
 # Runs before anything is copied, so it sends the script to each host's bash on standard input.
 check_inventory() {
-  local i lines="" look seen code
-  for ((i = 0; i < ${#ids[@]}; i++)); do
+  local id i lines="" look seen code
+  for id in $nodes; do
+    i="$(index_of "$id")"
     look="$(quoted members_on_host "$dir" "${ids[i]}" "$runner")"
     ssh_to "$i"
     if [ "$dry_run" = yes ]; then
@@ -153,7 +195,7 @@ check_inventory() {
     fi
     code=0
     seen="$( (cat "$root/deploy/local/common.sh" && printf '%s\n' "$look") | "${ssh_words[@]}" "bash -s")" || code=$?
-    [ "$code" -eq 0 ] || [ "$command" = start ] || fail "$(host "$i") is unreachable; no node was changed"
+    [ "$code" -eq 0 ] || [ "$command" = start ] || refuse_unreachable "$i"
     lines="$lines$(printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }')
 "
   done
@@ -167,63 +209,91 @@ jvm_of() { # INDEX
     [ "$address" != "${addresses[$1]}" ] || count=$((count + 1))
   done
   jvm_options="$jvm"
-  [ "$jvm_given" = yes ] || server_jvm_options "$root/deploy/jvm.options" "" "$count"
+  was_given --jvm || server_jvm_options "$root/deploy/jvm.options" "" "$count"
   printf '%s\n' "$jvm_options"
 }
 
-deploy() {
-  local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar i
-  for jar in "$node_jar" "$kv_jar"; do
-    [ -f "$jar" ] || [ "$dry_run" = yes ] || fail "$jar is missing; build it with: mvn package -DskipTests"
-  done
-  check_inventory
+# Collects the files for the hosts in the directories $scripts and $staging.
+stage_files() {
+  local node_jar="$root/node/target/node.jar" kv_jar="$root/client/target/kv.jar" jar
   staging="the-files-of-each-host"
   scripts="the-scripts"
-  if [ "$dry_run" = no ]; then
-    staging="$(mktemp -d)"
-    scripts="$(mktemp -d)"
-    trap 'rm -rf "$staging" "$scripts"' EXIT
-    cp "$here/node.sh" "$root"/deploy/{local/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
-    cp "$node_jar" "$staging/node.jar.new"
-    cp "$kv_jar" "$staging/kv.jar.new"
-    cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"
-  fi
-  local down=() running=() code
-  for ((i = 0; i < ${#ids[@]}; i++)); do
-    push "$i" "$scripts" "$dir" || fail "$(host "$i") is unreachable; no node was changed"
-    code=3
-    if [ "$dry_run" = no ]; then
-      code=0
-      on_node "$i" running "${ids[i]}" || code=$?
-    fi
-    case "$code" in
-      0) running+=("$i") ;;
-      3) down+=("$i") ;;
+  [ "$dry_run" = no ] || return 0
+  for jar in "$node_jar" "$kv_jar"; do
+    [ -f "$jar" ] || fail "$jar is missing; build it with: mvn package -DskipTests"
+  done
+  staging="$(mktemp -d)"
+  scripts="$(mktemp -d)"
+  trap 'rm -rf "$staging" "$scripts"' EXIT
+  cp "$here/node.sh" "$root"/deploy/{local/common.sh,lib/jvm-options.sh,jvm.options} "$scripts"
+  cp "$node_jar" "$staging/node.jar.new"
+  cp "$kv_jar" "$staging/kv.jar.new"
+  cp "$root"/deploy/{systemd/tenure@.service,bin/tenure,lib/launcher.sh} "$staging"
+}
+
+settings_of() { # INDEX
+  node_settings "$1" "$cluster_id" "$profile" "$base_port" "$bind"
+  listener_settings "$1" "$base_port" "$bind" "$redis" "$http"
+  printf '%s\n' "$further" # its last line may lack a line break
+}
+
+warn_of_open_ports() {
+  [ "$redis" = yes ] || [ "$http" = yes ] || return 0
+  say "$me: warning: the Redis and HTTP ports have no passwords and no encryption. Anyone who can connect to them can read and" \
+    "change all data, so allow only your own clients in the firewall." >&2
+}
+
+# Runs both deploy and upgrade.
+deploy() {
+  local id i code stopped="" running=""
+  stage_files
+  check_inventory
+  warn_of_open_ports
+  for id in $nodes; do
+    i="$(index_of "$id")"
+    push "$i" "$scripts" "$dir" || refuse_unreachable "$i"
+    code=0
+    [ "$dry_run" = yes ] || on_node "$i" running "$id" || code=$?
+    case "$command:$dry_run:$code" in
+      deploy:yes:* | deploy:no:4 | *:3) stopped="$stopped${stopped:+ }$id" ;;
+      *:0) running="$running${running:+ }$id" ;;
+      *:4) fail "$(host "$i") is not installed in $dir; no node was changed. Check --dir, or use deploy" ;;
       *) fail "$(host "$i") did not report whether it is running; no node was changed" ;;
     esac
   done
-  for i in ${down[@]+"${down[@]}"}; do deploy_node "$i"; done
-  for i in ${running[@]+"${running[@]}"}; do
-    (check "$seconds_max" healthy) || fail "$(host "$i") was not restarted, because all other nodes must be healthy first. To recover, stop the" \
-      "unhealthy node with \"bash $dir/node.sh stop ID\" on its host, and deploy again"
-    deploy_node "$i"
-  done
-  check "$seconds_max" status
+  rolling_restart "$stopped" "$running"
+  if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else say "$table"; fi
 }
 
-deploy_node() { # INDEX
-  local i="$1"
+await_leader() {
+  local reply
+  reply="$(on_any_node leader "$cluster" "$wait_seconds" "$without")" || return 1
+  leader="$(sed -n 1p <<< "$reply")"
+  table="$(sed 1d <<< "$reply")"
+  if [ "$dry_run" = yes ]; then
+    say "$reply" # the command
+    leader=""
+  fi
+}
+
+await_vote() { on_node "$(index_of "$1")" rejoined "$1" "$wait_seconds"; } # ID
+
+restart_node() { # ID
+  local i
+  i="$(index_of "$1")"
   say "$(host "$i"): copying"
+  if [ "$command" = upgrade ]; then
+    push "$i" "$staging" "$dir"
+    on_node "$i" upgrade "$1"
+    return
+  fi
   if [ "$dry_run" = no ]; then
     rm -f "$staging"/*.settings
-    {
-      node_settings "$i" "$cluster_id" "$profile" "$base_port" "$bind"
-      printf '%s\n' "$further" # its last line may lack a line break
-    } > "$staging/node${ids[i]}.settings"
+    settings_of "$i" > "$staging/node$1.settings"
     jvm_of "$i" > "$staging/jvm_options"
   fi
   push "$i" "$staging" "$dir"
-  on_node "$i" deploy "${ids[i]}" "$runner"
+  on_node "$i" deploy "$1" "$runner"
 }
 
 on_all() { # COMMAND: runs it with node.sh on every host, even if one fails
@@ -250,12 +320,12 @@ remove() {
 }
 
 case "$command" in
-  deploy) deploy ;;
-  check) check 0 status ;;
+  deploy | upgrade) deploy ;;
+  check) on_any_node status "$cluster" 0 ;;
   start)
     check_inventory
     on_all start
-    check "$seconds_max" status
+    on_any_node status "$cluster" "$wait_seconds"
     ;;
   stop) on_all stop ;;
   remove) remove ;;

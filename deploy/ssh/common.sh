@@ -17,13 +17,8 @@
 
 # shellcheck source=deploy/local/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../local/common.sh"
-
-number() { # NAME VALUE FROM TO
-  case "$2" in '' | *[!0-9]* | 0?*) fail "$1 must be a number from $3 to $4, not '$2'" ;; esac
-  if [ "${#2}" -gt 6 ] || [ "$2" -lt "$3" ] || [ "$2" -gt "$4" ]; then
-    fail "$1 must be a number from $3 to $4, not '$2'"
-  fi
-}
+# shellcheck source=deploy/local/changes.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../local/changes.sh"
 
 # Prints a command line, quoted for a shell.
 quoted() {
@@ -114,9 +109,6 @@ read_inventory() { # FILE
   [ "${#ids[@]}" -le 31 ] || fail "$1 names ${#ids[@]} hosts; a cluster has at most 31 members"
 }
 
-peer_port() { printf '%s' $(($2 + 100 + $1)); } # ID BASE_PORT
-client_port() { printf '%s' $(($2 + 200 + $1)); }
-
 cluster_addresses() { # BASE_PORT: in the form that kv --cluster accepts
   local i list=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
@@ -137,6 +129,14 @@ node_settings() { # INDEX CLUSTER_ID PROFILE BASE_PORT BIND_ADDRESS
   done
   [ -z "$5" ] || printf 'bindAddress: %s\n' "$5"
   printf 'profile: %s\n' "$3"
+}
+
+# Prints the settings that open the Redis and HTTP ports of one node to other hosts.
+listener_settings() { # INDEX BASE_PORT BIND_ADDRESS REDIS HTTP: the last two are yes or no
+  local id="${ids[$1]}" address="${3:-${addresses[$1]}}"
+  [ "$4" = no ] || printf 'redis: {port: %s, clusterPort: %s, bindAddress: "%s"}\n' \
+    "$(redis_port "$id" "$2")" "$(redis_cluster_port "$id" "$2")" "$address"
+  [ "$5" = no ] || printf 'http: {port: %s, bindAddress: "%s"}\n' "$(http_port "$id" "$2")" "$address"
 }
 
 # ---------------------------------------------------------------------------------------------- ssh

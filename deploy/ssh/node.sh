@@ -15,12 +15,15 @@ start_seconds_max=300
 usage() {
   cat << 'END'
 usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and unit next to this script, and starts or restarts the node
+       node.sh upgrade ID                     does the same with the runner that the node already has
        node.sh start|stop|remove ID
        node.sh kill ID                        simulates a crash (kill -9); the node stays down until it is started again
        node.sh pause|resume ID                pauses the process, which simulates a lost host, or resumes it
-       node.sh running ID                     exits with 0 if the node is running, and with 3 otherwise
+       node.sh running ID                     exits with 0 if the node is running, with 3 if it is stopped, and with 4 if it is not installed
+       node.sh rejoined ID SECONDS            waits until the node is not rejoining
        node.sh status CLUSTER SECONDS         waits for all nodes and a leader, and prints the status table
        node.sh healthy CLUSTER SECONDS        also waits until every node has caught up, and prints no table
+       node.sh leader CLUSTER SECONDS IDS     does the same for all nodes but IDS, and prints the leader's ID and the status table
 With systemd, which needs root or passwordless sudo, the node is the unit tenure@ID and uses /opt/tenure, /etc/tenure and /var/lib/tenure.
 Otherwise, it is started with nohup, and all its files are in the directory of this script.
 END
@@ -251,37 +254,49 @@ remove_node() { # ID
   rmdir "$here/data" "$here" 2> /dev/null || true # the directory stays if it has other files
 }
 
-# Under load the leader is always ahead, so the goal is the highest commit index of the first healthy table.
-shows_caught_up() { # TABLE
-  local indexes
-  shows_healthy "$1" || return 1
-  # Other cells contain spaces, so the column is found by the position of its heading.
-  indexes="$(printf '%s\n' "$1" | awk 'at { split(substr($0, at), cells, " "); print cells[1] } $1 == "NODE" { at = index($0, "COMMIT") }' | sort -n)"
-  committed="${committed:-$(printf '%s\n' "$indexes" | tail -n 1)}"
-  [ "$(printf '%s\n' "$indexes" | sed -n 1p)" -ge "$committed" ]
-}
-
-healthy() { # CLUSTER SECONDS healthy|status
-  local check=shows_healthy good=yes
+find_kv() { # CLUSTER: sets $kv to the command
   find_java
   command_jvm_options "$here/jvm.options" ""
   read -r -a kv_jvm <<< "$jvm_options"
   [ -f "$here/kv.jar" ] || fail "no node is installed on $(hostname)"
-  [ "$3" = status ] || check=shows_caught_up
-  committed=""
-  await_status $((SECONDS + $2)) "$check" "$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1" || good=no
-  if [ "$3" = status ] || [ "$good" = no ]; then say "$table"; fi
-  [ "$good" = yes ] || fail "not every node responds${committed:+ and has caught up}, or there is no leader"
+  kv=("$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1")
+}
+
+status() { # CLUSTER SECONDS
+  local good=yes
+  find_kv "$1"
+  await_status $((SECONDS + $2)) shows_healthy "${kv[@]}" || good=no
+  say "$table"
+  [ "$good" = yes ] || fail "not every node responds, or there is no leader"
+}
+
+healthy() { # CLUSTER SECONDS [SKIPPED_IDS]
+  find_kv "$1"
+  await_caught_up $((SECONDS + $2)) "${3:-}" "${kv[@]}" && return 0
+  say "$table" >&2
+  fail "not every node responds and has caught up, or there is no leader"
+}
+
+rejoined() { # ID SECONDS
+  if [ "$(runner_of "$1")" = systemd ]; then
+    await_rejoined "$var/logs_node_$1" $((SECONDS + $2)) as_root
+  else
+    await_rejoined "$here/data/logs_node_$1" $((SECONDS + $2))
+  fi
 }
 
 case "${1:-}:$#" in
-  healthy:3 | status:3) healthy "$2" "$3" "$1" ;;
-  deploy:3 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
+  status:3 | healthy:3 | rejoined:3) "$@" ;;
+  leader:4)
+    healthy "${@:2}"
+    printf '%s\n' "$leader" "$table"
+    ;;
+  deploy:3 | upgrade:2 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
-    case "$1" in start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
+    case "$1" in upgrade | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
-      deploy)
-        install_node "$2" "$3"
+      deploy | upgrade)
+        install_node "$2" "${3:-$(runner_of "$2")}"
         if is_running "$2"; then stop_node "$2"; fi
         start_node "$2"
         ;;
@@ -292,7 +307,7 @@ case "${1:-}:$#" in
       resume) signal_node "$2" CONT ;;
       remove) remove_node "$2" ;;
       running)
-        [ -f "$here/node$2.runner" ] || exit 3
+        [ -f "$here/node$2.runner" ] || exit 4
         is_running "$2" || exit 3
         ;;
     esac

@@ -24,6 +24,7 @@ touch "$folder/state/ssh-keys" # gcloud reads the files that a command names
   "$here/../cluster.sh" make --dry-run --project my-project --state "$folder/state"
   "$here/../cluster.sh" delete --dry-run --project my-project --state "$folder/state"
   # These are not in a dry run: what is asked of an existing cluster, and by ssh.
+  printf 'gcloud compute firewall-rules update tenure-cluster --allow=tcp:7100-7103,tcp:7200-7203 --project=my-project --quiet\n'
   printf 'gcloud compute instances start tenure-0 --zone=us-east1-b --project=my-project --quiet\n'
   printf 'gcloud compute instances add-metadata tenure-0 --zone=us-east1-b --metadata-from-file=ssh-keys=%s --project=my-project --quiet\n' \
     "$folder/state/ssh-keys"

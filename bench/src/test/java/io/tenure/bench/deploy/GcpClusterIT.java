@@ -77,6 +77,8 @@ final class GcpClusterIT {
         assertThat(run(lines.get(1))).contains("2 asia-northeast1 127.0.0.1 tenure-2");
         String table = run(lines.get(2) + " --jvm '-Xmx128m -XX:TieredStopAtLevel=1'");
         assertThat(table).contains("node 2 started (systemd)", "LEADER").doesNotContain("UNREACHABLE");
+        assertThat(run("deploy/gcp/cluster.sh upgrade"))
+                .contains("node 0 stopped", "node 1 stopped", "node 2 stopped", "LEADER");
         machinesAreAsTheyShouldBe();
         assertThat(run(lines.get(3))).contains("LEADER").doesNotContain("UNREACHABLE");
         assertThat(hosts.good("ssh -F tenure-gcp/ssh_config tenure-1 'echo in $TENURE_PREFIX'", environment))

@@ -71,6 +71,28 @@ final class GcpScriptsTest {
     }
 
     @Test
+    void theFirewallFollowsTheRedisAndHttpOptions() throws Exception {
+        String always = "from=tenure to=tenure rules=tcp:7100-7100,tcp:7200-7200";
+        good("make --project p-12345 --regions us-east1 --redis");
+        assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7260-7260,tcp:7270-7270 ranges="));
+        assertThat(good("deploy --dry-run --http"))
+                .contains("tcp:7270-7270,tcp:7280-7280 --project", "have no passwords");
+        good("make --no-redis --http");
+        good("make");
+        assertThat(things()).anyMatch(thing -> thing.endsWith(always + ",tcp:7280-7280 ranges="));
+    }
+
+    @Test
+    void anUpgradeChangesNoSettingsAndCanLeaveOutALostMachine() throws Exception {
+        assertThat(good("upgrade --dry-run --without 1"))
+                .containsSubsequence("node.sh leader ", "node.sh upgrade 0", "node.sh leader ", "node.sh upgrade 2")
+                .doesNotContain("tenure-1");
+        Shell refused = run("upgrade --dry-run --profile lan", "");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output()).endsWith("to change --profile, use deploy\n");
+    }
+
+    @Test
     void armMachinesGetAnArmImage() throws Exception {
         good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
         assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-12-arm64 ");
@@ -160,13 +182,14 @@ final class GcpScriptsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fly: the command must be make, deploy, check, start, stop or delete, not 'fly'",
+                "fly: the command must be make, deploy, upgrade, check, start, stop or delete, not 'fly'",
                 "make --disk-size: --disk-size needs a value",
                 "make --disk-size 5: --disk-size must be a number from 10 to 65536, not '5'",
                 "make --regions mars: 'mars' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5",
                 "make --name X: --name must be up to 20 lowercase letters, digits and dashes, not 'X'",
                 "make --project 1: '1' is not a valid project ID",
                 "make --regions gcp3 --zones us-east1-b: use --regions or --zones, not both",
+                "start --redis: only make and deploy open and close the Redis and HTTP ports",
                 "make --fast: unknown argument: --fast",
                 "make: no project is selected; use --project ID, or run gcloud config set project ID",
                 "make --project p-12345 --machine-type e2-medium: machine type e2-medium: E2 machines cannot be stopped for maintenance"

@@ -23,7 +23,9 @@ final class LoopbackHosts implements AutoCloseable {
 
     private final Path scratch;
     private final List<LoopbackHost> hosts = new ArrayList<>();
-    private final int basePort = FreePorts.findBase(List.of(100, 101, 102, 200, 201, 202));
+    private final int basePort = FreePorts.findBase(Stream.of(100, 200, 260, 270, 280)
+            .flatMap(first -> IntStream.rangeClosed(first, first + COUNT).boxed())
+            .toList());
     private final String javaHome;
     private int runs;
 
@@ -39,7 +41,7 @@ final class LoopbackHosts implements AutoCloseable {
         }
     }
 
-    /** Below which node i has ports P+100+i and P+200+i. */
+    /** Below which node i has ports P+100+i, P+200+i and those for Redis and HTTP. They are also free for one more node. */
     int basePort() {
         return basePort;
     }

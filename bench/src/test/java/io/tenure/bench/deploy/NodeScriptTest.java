@@ -59,21 +59,29 @@ final class NodeScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"status, 9, 0", "healthy, 9, 1", "healthy, 10, 0"})
-    void healthIsReadFromOneTable(String command, int followerCommit, int exitCode) throws Exception {
+    @CsvSource({
+        "status host:1 0, FOLLOWER, 0, 9, 0",
+        "healthy host:1 0, FOLLOWER, 0, 9, 1",
+        "healthy host:1 0, FOLLOWER, 0, 10, 0",
+        "healthy host:1 0, FOLLOWER, -, 10, 1",
+        "leader host:1 0 7, UNREACHABLE, -, -, 1",
+        "leader host:1 0 1, UNREACHABLE, -, -, 0",
+    })
+    void healthIsReadFromOneTable(String command, String role, String leader, String commit, int exitCode)
+            throws Exception {
         Files.writeString(folder.resolve("kv.jar"), "");
         host.provide("java", JAVA + """
 
                 case "$*" in *status) echo 'cluster test
-                NODE  ADDRESS  ROLE      TERM  LEADER  LEASE LEFT  LAST  COMMIT  MEMORY MIB
-                0     host:1   LEADER    1     0       200 ms      11    10      0 of 16
-                1     host:2   FOLLOWER  1     0       -           11    %-6d  0 of 16' ;; esac
-                """.formatted(followerCommit));
+                NODE  ADDRESS  ROLE         TERM  LEADER  LEASE LEFT  LAST  COMMIT  MEMORY MIB
+                0     host:1   LEADER       1     0       200 ms      11    10      0 of 16
+                1     host:2   %-11s  1     %-6s  -           11    %-6s  0 of 16' ;; esac
+                """.formatted(role, leader, commit));
         Shell checked = Shell.run(
                 scratch,
                 scratch.resolve("out"),
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
-                List.of("bash", folder.resolve("node.sh").toString(), command, "host:1,host:2", "0"));
+                List.of("bash", "-c", "bash " + folder.resolve("node.sh") + " " + command));
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
     }
 

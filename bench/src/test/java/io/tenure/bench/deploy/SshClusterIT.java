@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.readme.Shell;
 import io.tenure.client.TenureClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** deploy/ssh/cluster.sh against three real sshd on loopback ports, with the jars of this build. */
 final class SshClusterIT {
     private static final String NODE = " --runner nohup --jvm '-Xmx128m -XX:TieredStopAtLevel=1'";
+    private static final String OPTIONS = " --profile lan --redis --http" + NODE;
 
     @TempDir
     Path scratch;
@@ -41,16 +48,21 @@ final class SshClusterIT {
 
     @Test
     void nodesAreDeployedAgainAndStoppedAndRemoved() throws Exception {
-        String table = hosts.good(command("deploy --profile lan" + NODE), Map.of());
-        assertThat(table).contains("node 2 started (nohup)", "LEADER").doesNotContain("UNREACHABLE");
+        String table = hosts.good(command("deploy" + OPTIONS), Map.of());
+        assertThat(table)
+                .contains("have no passwords", "node 2 started (nohup)", "LEADER")
+                .doesNotContain("UNREACHABLE");
+        assertThat(firstLineOfReply(260 + 1, "PING\r\n")).isEqualTo("+PONG");
+        assertThat(firstLineOfReply(270 + 2, "PING\r\n")).isEqualTo("+PONG");
+        assertThat(firstLineOfReply(280, "GET /livez HTTP/1.0\r\n\r\n")).endsWith(" 200 OK");
         try (TenureClient client = TenureClient.connect(hosts.addresses())) {
             client.set("name1", "Sam");
             hosts.good("kill -KILL $(cat tenure/node_2.pid)", Map.of());
-            String again = hosts.good(command("deploy --profile lan" + NODE), Map.of());
+            String again = hosts.good(command("deploy" + OPTIONS), Map.of());
             assertThat(again)
-                    .as("who is down comes first")
-                    .containsSubsequence(
-                            "node 2 started", "node 0 stopped", "node 0 started", "node 1 stopped", "node 1 started")
+                    .as("a stopped node comes first")
+                    .containsSubsequence("node 2 started", "node 0 stopped", "node 0 started")
+                    .containsSubsequence("node 2 started", "node 1 stopped", "node 1 started")
                     .contains("LEADER")
                     .doesNotContain("node 2 stopped");
             assertThat(client.get("name1")).contains("Sam");
@@ -86,6 +98,10 @@ final class SshClusterIT {
         Shell neither = hosts.run(command("deploy --runner systemd"), Map.of());
         assertThat(neither.exitCode()).isEqualTo(1);
         assertThat(neither.output()).contains(" does not run systemd");
+
+        Shell early = hosts.run(command("upgrade"), Map.of());
+        assertThat(early.exitCode()).isEqualTo(1);
+        assertThat(early.output()).contains("node 0 (region-0, ", " is not installed in ");
 
         hosts.all().get(1).close();
         Shell gone = hosts.run(command("start"), Map.of());
@@ -151,6 +167,15 @@ final class SshClusterIT {
                 .contains(" already runs node 0 of cluster production with systemd")
                 .doesNotContain("started");
         assertThat(hosts.all().get(0).root().resolve("etc/tenure/node0.yaml")).hasContent("clusterId: production");
+    }
+
+    private String firstLineOfReply(int portOffset, String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), hosts.basePort() + portOffset)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
+        }
     }
 
     private String command(String rest) {

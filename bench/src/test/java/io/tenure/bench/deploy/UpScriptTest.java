@@ -50,8 +50,14 @@ final class UpScriptTest {
     @BeforeEach
     void plant() throws Exception {
         tree = scratch.resolve("tenure");
-        for (String script :
-                List.of("local/up.sh", "local/down.sh", "local/common.sh", "lib/jvm-options.sh", "jvm.options")) {
+        for (String script : List.of(
+                "local/up.sh",
+                "local/down.sh",
+                "local/common.sh",
+                "local/changes.sh",
+                "local/running.sh",
+                "lib/jvm-options.sh",
+                "jvm.options")) {
             Path copy = tree.resolve("deploy").resolve(script);
             Files.createDirectories(copy.getParent());
             Files.copy(Readme.ROOT.resolve("deploy").resolve(script), copy);
@@ -271,6 +277,14 @@ final class UpScriptTest {
         environment.put("BASH_ENV", busy.toString());
         assertThat(up("--nodes 1").output()).contains("up.sh: stopping the nodes");
         assertThat(isAlive(tree.resolve("forked.pid"))).isFalse();
+    }
+
+    @Test
+    void anUpgradeNeedsARunningCluster() throws Exception {
+        Shell refused = bash("deploy/local/up.sh upgrade");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output()).startsWith("up.sh: no node is running in assignment. Start the cluster first");
+        assertThat(tree.resolve("assignment")).doesNotExist();
     }
 
     @Test

@@ -74,6 +74,7 @@ final class ReadmeIT {
                         .contains("redis-cli -p 7260 set name1 Sam", "curl 127.0.0.1:7280/keys/name1");
                 checkOtherClients();
                 checkMetricsAreServed();
+                checkChangesOfTheRunningCluster(copy, java);
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
                         .contains("node 0 stopped", "node 1 stopped", "node 2 stopped");
@@ -89,6 +90,13 @@ final class ReadmeIT {
         assumeTrue(
                 Shell.has("redis-cli") && Shell.has("curl"),
                 "no redis-cli or no curl on this machine; all other lines have run");
+    }
+
+    private void checkChangesOfTheRunningCluster(Path copy, Map<String, String> java) throws Exception {
+        String script = Readme.read("docs/deployment.md").blockAfter("## A local cluster", "sh");
+        Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
+        assertThat(shell.exitCode()).as(shell.output()).isZero();
+        assertThat(shell.output()).contains("node 0 started", "node 1 started", "node 2 started", "LEADER");
     }
 
     private void checkOtherClients() throws Exception {

@@ -1,0 +1,53 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# The commands of up.sh for a cluster that is already running. up.sh sources this file. It runs on bash 3.2 and later.
+
+# Sets $base and $profile as the running nodes have them, unless they were given as options.
+read_running_options() {
+  local id file text port
+  id="$(running_ids)"
+  id="${id%% *}"
+  [ -n "$id" ] || fail "no node is running in $data. Start the cluster first, by running up.sh without '$command'."
+  file="$data/node$id.yaml"
+  case "$(command_of "$(pid_of "$id")")" in *"/deploy/local/node$id.yaml"*) file="$here/node$id.yaml" ;; esac
+  text="$(read_small_file "$file" || true)"
+  port="$(printf '%s\n' "$text" | sed -n "s/^  - {id: $id, .*client: \"127.0.0.1:\([0-9]*\)\".*/\1/p")"
+  if [ -n "$port" ] && ! was_given --base-port; then base=$((port - 200 - id)); fi
+  text="$(printf '%s\n' "$text" | sed -n 's/^profile: \([a-z]*\)$/\1/p')"
+  if [ -n "$text" ] && ! was_given --profile; then profile="$text"; fi
+}
+
+# Two commands at once could each stop a node. An up.sh in the foreground also reads this file.
+claim_cluster() {
+  ! is_being_changed || fail "another up.sh (pid $(read_small_file "$data/change.pid")) is changing this cluster; wait until it has finished"
+  printf '%s\n' "$$" > "$data/change.pid"
+  trap 'rm -f "$data/change.pid"' EXIT
+}
+
+await_leader() {
+  await_caught_up $((SECONDS + wait_seconds)) "" "${kv[@]}" --cluster "$cluster" && return 0
+  say "$table" >&2
+  return 1
+}
+
+await_vote() { await_rejoined "$data/logs_node_$1" $((SECONDS + wait_seconds)); } # ID
+
+restart_node() { # ID
+  write_conf "$1"
+  "$java" "${kv_jvm[@]}" -jar "$data/node.jar" --conf "$conf_folder/node$1.yaml" --check > /dev/null \
+    || fail "node $1 was left as it is, because this version refuses its settings"
+  if is_node "$(pid_of "$1")" "$1"; then
+    end_node "$(pid_of "$1")" "$1"
+    say "node $1 stopped"
+  fi
+  refuse_taken_ports "$1"
+  launch "$1"
+  await_port "$1" $((SECONDS + wait_seconds)) || fail "node $1 does not listen $wait_seconds s after its start. $(last_lines "$1")"
+  say "node $1 started"
+}
+
+upgrade() {
+  local stopped
+  stopped="$(ids_except "${ids[*]}" "$(running_ids)")"
+  rolling_restart "$stopped" "$(ids_except "${ids[*]}" "$stopped")"
+  say "$table"
+}
