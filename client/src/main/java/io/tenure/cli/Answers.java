@@ -112,14 +112,12 @@ final class Answers {
         });
     }
 
-    /** Prints all nodes; false if none answered. */
-    static boolean printStatus(PrintWriter out, Format format, ClusterStatus status) {
+    static void printStatus(PrintWriter out, Format format, ClusterStatus status) {
         if (format == Format.TEXT) {
             printTable(out, status);
         } else {
             printJson(out, json -> writeStatus(json, status));
         }
-        return status.nodes().stream().anyMatch(node -> node.report().isPresent());
     }
 
     private static void writeStatus(JsonGenerator json, ClusterStatus status) throws IOException {

@@ -49,7 +49,7 @@ final class ClusterCommands {
             name = "status",
             description = {
                 "Show the role, term and log position of each node.",
-                "The exit code is 0 if at least one node responds. To test whether the cluster can serve requests, use"
+                "The exit code is 0 if at least one member responds. To test whether the cluster can serve requests, use"
                         + " 'kv health'."
             },
             footerHeading = Subcommand.EXAMPLES,
@@ -57,10 +57,14 @@ final class ClusterCommands {
     static final class Status extends Subcommand {
         @Override
         public Integer call() {
-            if (Answers.printStatus(kv.out(), kv.format(), kv.client().status())) {
+            ClusterStatus status = kv.client().status();
+            Answers.printStatus(kv.out(), kv.format(), status);
+            List<ClusterStatus.Report> reports =
+                    status.nodes().stream().flatMap(node -> node.report().stream()).toList();
+            if (reports.stream().anyMatch(report -> !report.role().equals(ClusterStatus.Report.REMOVED))) {
                 return Kv.DONE;
             }
-            kv.printError("no node responded");
+            kv.printError(reports.isEmpty() ? "no node responded" : "only nodes that were removed from the cluster responded");
             return Kv.NOT_DONE;
         }
     }

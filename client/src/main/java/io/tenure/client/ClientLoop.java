@@ -33,7 +33,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private static final String CLOSED = "the client was closed";
 
     /** What a client has learned about its cluster. */
-    private record KnownCluster(String id, List<String> addresses) {}
+    private record KnownCluster(String id, List<String> addresses, boolean haveMembersChanged) {}
 
     private final ClientOptions options;
     /** The loop of the client whose background client this one runs; null for any other client. */
@@ -61,6 +61,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final Map<Long, Call<?>> calls = new HashMap<>();
     private final RequestDriver driver;
     private KnownCluster adopted;
+    private int knownVersion;
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
@@ -77,6 +78,11 @@ final class ClientLoop implements RequestDriver.Owner {
         driver = new RequestDriver(
                 logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers, new HostNames()::lookUp);
         thread.join(this);
+        // Even a client that is not used yet must follow the members, or its first call may find all its addresses gone.
+        loop.execute(() -> run(() -> {
+            logic.refreshMembers(now());
+            onInput();
+        }));
     }
 
     /** Not a static field, because initializing SLF4J slows the start of a process that never logs, such as kv. */
@@ -93,6 +99,12 @@ final class ClientLoop implements RequestDriver.Owner {
     @Override
     public long now() {
         return System.nanoTime() - startNanos;
+    }
+
+    /** The addresses of the current members as far as the client knows them, or none if the members have never changed. Any thread. */
+    List<String> changedAddresses() {
+        KnownCluster cluster = known;
+        return cluster != null && cluster.haveMembersChanged() ? cluster.addresses() : List.of();
     }
 
     /** Where the session stands. Any thread. */
@@ -250,6 +262,9 @@ final class ClientLoop implements RequestDriver.Owner {
             // A callback may have caused more.
         }
         driver.flush(Long.MAX_VALUE);
+        if (known != null && knownVersion != logic.addressesVersion()) {
+            publish(known.id());
+        }
         long at = logic.wakeAt();
         if (at < wakeAtNanos) {
             if (wake != null) {
@@ -263,8 +278,10 @@ final class ClientLoop implements RequestDriver.Owner {
     private void tick() {
         wakeAtNanos = RequestLogic.NEVER;
         wake = null;
-        logic.tick(now());
-        onInput();
+        if (!closed) {
+            logic.tick(now());
+            onInput();
+        }
     }
 
     @Override
@@ -280,7 +297,12 @@ final class ClientLoop implements RequestDriver.Owner {
 
     @Override
     public void onConnected(HelloReply hello) {
-        known = new KnownCluster(known == null ? hello.getClusterId() : known.id(), logic.addresses());
+        publish(known == null ? hello.getClusterId() : known.id());
+    }
+
+    private void publish(String clusterId) {
+        knownVersion = logic.addressesVersion();
+        known = new KnownCluster(clusterId, logic.addresses(), logic.haveMembersChanged());
     }
 
     @Override

@@ -36,7 +36,7 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
     /**
      * The status that a node reports about itself.
      *
-     * @param role {@code LEADER}, {@code FOLLOWER} or {@code CANDIDATE}
+     * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE}, {@code LEARNER} or {@link #REMOVED}
      * @param term the node's current Raft term
      * @param leader the ID of the leader that the node knows, or -1 if it knows none
      * @param leaseLeftMillis the remaining time of the node's own lease, or -1 if it has none
@@ -58,6 +58,9 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
             Optional<Timing> timing,
             String trouble,
             Map<String, Long> numbers) {
+        /** The role of a node that is no longer a member. It is listed only if it responds at an address of {@link ClientOptions}. */
+        public static final String REMOVED = "REMOVED";
+
         /** Copies the metrics, sorted by name. */
         public Report {
             numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));

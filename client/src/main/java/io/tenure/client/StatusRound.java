@@ -3,6 +3,7 @@ package io.tenure.client;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Placement;
 import io.tenure.protocol.proto.Timing;
@@ -19,26 +20,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
-/** Asks the addresses that the user named, then those members that the answers name and that have not answered yet. */
+/** Asks the addresses that the client knows, and then the members that the responses list and that have not responded yet. */
 final class StatusRound {
     private final ClientLoop loop;
-    private final List<String> addresses;
+    private final List<String> given;
     private final boolean wantsSlowWrites;
     private final long deadlineNanos;
-    /** By address, in the order in which they were asked. */
+    /** By address, in the order in which they were asked. Guarded by this. */
     private final Map<String, Call.Status> calls = new LinkedHashMap<>();
 
-    private StatusRound(ClientLoop loop, List<String> addresses, boolean wantsSlowWrites) {
+    private final CompletableFuture<Map<String, Result>> finished = new CompletableFuture<>();
+
+    private StatusRound(ClientLoop loop, List<String> given, boolean wantsSlowWrites) {
         this.loop = loop;
-        this.addresses = addresses;
+        this.given = given;
         this.wantsSlowWrites = wantsSlowWrites;
         deadlineNanos = loop.deadlineNanos();
     }
 
     static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
-        return loop.handOut(new StatusRound(loop, addresses, false).start()).thenApply(StatusRound::summary);
+        return loop.handOut(new StatusRound(loop, addresses, false).start()).thenApply(results -> summary(results, addresses));
     }
 
     static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {
@@ -46,36 +51,65 @@ final class StatusRound {
     }
 
     private CompletableFuture<Map<String, Result>> start() {
-        CompletableFuture<Void> first = ask(addresses);
-        // A node that is gone takes all the time there is: the others don't wait for it.
-        return loop.orAttempt(first)
-                .thenCompose(nothing -> CompletableFuture.anyOf(first, firstAnswer()))
-                .thenCompose(nothing -> ask(unheard(results())))
-                .thenCompose(nothing -> first)
-                .thenApply(nothing -> results());
+        List<Call.Status> first = prepare(
+                Stream.concat(given.stream(), loop.changedAddresses().stream()).toList());
+        first.forEach(loop::submit);
+        CompletableFuture<Void> all =
+                CompletableFuture.allOf(first.stream().map(call -> call.future).toArray(CompletableFuture[]::new));
+        // A node that is gone may use up the whole timeout, so the others are asked after one attempt's time at the latest.
+        return loop.orAttempt(all).thenCompose(nothing -> {
+            first.forEach(this::advanceAfter);
+            return finished;
+        });
     }
 
-    /** Until then nobody has named the others; it may never come. */
-    private CompletableFuture<Void> firstAnswer() {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        for (Call.Status call : calls.values()) {
-            var unused = call.future.thenApply(result -> result instanceof Result.Status && answered.complete(null));
+    /** Creates a call for each address that has none yet. */
+    private synchronized List<Call.Status> prepare(List<String> addresses) {
+        List<Call.Status> prepared = new ArrayList<>();
+        for (String address : addresses) {
+            if (!calls.containsKey(address)) {
+                Call.Status call = new Call.Status(address, wantsSlowWrites, deadlineNanos);
+                calls.put(address, call);
+                prepared.add(call);
+            }
         }
-        return answered;
+        return prepared;
     }
 
-    private CompletableFuture<Void> ask(List<String> asked) {
-        for (String address : asked) {
-            Call.Status call = new Call.Status(address, wantsSlowWrites, deadlineNanos);
-            calls.put(address, call);
+    private void advanceAfter(Call.Status call) {
+        var unused = call.future.thenRun(this::advance).exceptionally(failure -> {
+            finished.completeExceptionally(failure);
+            return null;
+        });
+    }
+
+    /** Asks the members that are newly listed, or finishes if no response is still needed. */
+    private void advance() {
+        if (finished.isDone()) {
+            return;
+        }
+        Map<String, Result> results = results();
+        Members members = Members.of(results);
+        List<String> unheard = members.byId().values().stream()
+                .filter(member -> statuses(results).noneMatch(status -> status.getNodeId() == member.getNodeId()))
+                .map(Member::getClientAddress)
+                .toList();
+        for (Call.Status call : prepare(unheard)) {
             loop.submit(call);
+            advanceAfter(call);
         }
-        return CompletableFuture.allOf(
-                asked.stream().map(address -> calls.get(address).future).toArray(CompletableFuture[]::new));
+        // After a change of members, any other address is that of a removed node, or a second address of a member.
+        if (results.keySet().containsAll(members.isAuthoritative() ? unheard : asked())) {
+            finished.complete(results);
+        }
     }
 
-    /** As far as there are some. */
-    private Map<String, Result> results() {
+    private synchronized List<String> asked() {
+        return List.copyOf(calls.keySet());
+    }
+
+    /** The results that have arrived so far. */
+    private synchronized Map<String, Result> results() {
         Map<String, Result> results = new LinkedHashMap<>();
         calls.forEach((address, call) -> {
             if (call.future.isDone()) {
@@ -85,67 +119,79 @@ final class StatusRound {
         return results;
     }
 
-    /** Addresses of members that have not answered under any address and were not asked at this one. */
-    private List<String> unheard(Map<String, Result> results) {
-        List<String> addresses = new ArrayList<>();
-        members(results).forEach((id, address) -> {
-            boolean answered = results.values().stream()
-                    .anyMatch(result -> result instanceof Result.Status status
-                            && status.status().getNodeId() == id);
-            if (!answered && !calls.containsKey(address)) {
-                addresses.add(address);
+    private static Stream<NodeStatus> statuses(Map<String, Result> results) {
+        return results.values().stream()
+                .flatMap(result -> result instanceof Result.Status answer ? Stream.of(answer.status()) : Stream.empty());
+    }
+
+    /**
+     * The members, according to the newest configuration that any node has reported.
+     *
+     * @param isAuthoritative whether the members have changed, and a node that is still one of them has reported this list
+     */
+    private record Members(Map<Integer, Member> byId, int nextNodeId, boolean isAuthoritative) {
+        static Members of(Map<String, Result> results) {
+            NodeStatus newest = statuses(results)
+                    .max(Comparator.comparingLong(NodeStatus::getConfigurationIndex)
+                            .thenComparing(status -> !status.getRemoved())
+                            .thenComparingLong(NodeStatus::getLastIndex))
+                    .orElse(NodeStatus.getDefaultInstance());
+            Map<Integer, Member> byId = new LinkedHashMap<>();
+            newest.getMembersList().forEach(member -> byId.put(member.getNodeId(), member));
+            statuses(results).filter(NodeStatus::getRemoved).forEach(status -> byId.remove(status.getNodeId()));
+            return new Members(byId, newest.getNextNodeId(), newest.getConfigurationIndex() > 0 && !newest.getRemoved());
+        }
+
+        String roleOf(NodeStatus status) {
+            Member member = byId.get(status.getNodeId());
+            if (member == null) {
+                boolean isUnlisted = status.getNodeId() >= 0 && status.getNodeId() < nextNodeId;
+                return status.getRemoved() || isUnlisted ? ClusterStatus.Report.REMOVED : status.getRole();
+            }
+            return member.getRole() == MemberRole.LEARNER && status.getRole().equals("FOLLOWER")
+                    ? "LEARNER"
+                    : status.getRole();
+        }
+    }
+
+    private static ClusterStatus summary(Map<String, Result> results, List<String> given) {
+        Members members = Members.of(results);
+        Map<Integer, ClusterStatus.Node> known = new TreeMap<>();
+        results.forEach((address, result) -> {
+            if (result instanceof Result.Status answer) {
+                String role = members.roleOf(answer.status());
+                if (given.contains(address) || !role.equals(ClusterStatus.Report.REMOVED)) {
+                    known.put(answer.status().getNodeId(), reachable(address, role, answer.status()));
+                }
             }
         });
-        return addresses;
-    }
-
-    private static Map<Integer, String> members(Map<String, Result> results) {
-        Map<Integer, String> members = new LinkedHashMap<>();
-        for (Result result : results.values()) {
-            if (result instanceof Result.Status status) {
-                for (Member member : status.status().getMembersList()) {
-                    members.putIfAbsent(member.getNodeId(), member.getClientAddress());
-                }
-            }
-        }
-        return members;
-    }
-
-    private static ClusterStatus summary(Map<String, Result> results) {
-        Map<Integer, String> members = members(results);
-        Map<Integer, ClusterStatus.Node> known = new LinkedHashMap<>();
-        List<ClusterStatus.Node> unknown = new ArrayList<>();
-        String cluster = "";
-        NodeStatus leader = null;
-        for (Map.Entry<String, Result> each : results.entrySet()) {
-            if (each.getValue() instanceof Result.Status answer) {
-                NodeStatus status = answer.status();
-                cluster = cluster.isEmpty() ? status.getClusterId() : cluster;
-                known.put(status.getNodeId(), reachable(each.getKey(), status));
-                if (status.getRole().equals("LEADER") && (leader == null || leader.getTerm() < status.getTerm())) {
-                    leader = status;
-                }
-            }
-        }
-        for (Map.Entry<String, Result> each : results.entrySet()) {
-            if (each.getValue() instanceof Result.Failed failed) {
-                OptionalInt id = idOf(each.getKey(), members);
-                ClusterStatus.Node node = new ClusterStatus.Node(id, each.getKey(), Optional.empty(), failed.reason());
-                if (id.isEmpty()) {
-                    unknown.add(node);
-                } else {
-                    known.putIfAbsent(id.getAsInt(), node);
-                }
-            }
-        }
+        members.byId().forEach((id, member) -> {
+            String address = member.getClientAddress();
+            known.computeIfAbsent(id, absent -> unreachable(OptionalInt.of(id), address, results.get(address)));
+        });
         List<ClusterStatus.Node> nodes = new ArrayList<>(known.values());
-        nodes.sort(Comparator.comparingInt(node -> node.id().getAsInt()));
-        nodes.addAll(unknown);
-        OptionalInt leaderId = leader == null ? OptionalInt.empty() : OptionalInt.of(leader.getNodeId());
-        Optional<ClusterStatus.Placement> placement = leader == null || !leader.hasPlacement()
-                ? Optional.empty()
-                : Optional.of(placement(leader.getPlacement()));
-        return new ClusterStatus(cluster, leaderId, nodes, placement);
+        results.forEach((address, result) -> {
+            boolean isListed = members.byId().values().stream()
+                    .anyMatch(member -> member.getClientAddress().equals(address));
+            if (result instanceof Result.Failed && !isListed && !members.isAuthoritative()) {
+                nodes.add(unreachable(OptionalInt.empty(), address, result));
+            }
+        });
+        Optional<NodeStatus> leader = statuses(results)
+                .filter(status -> members.roleOf(status).equals("LEADER"))
+                .max(Comparator.comparingLong(NodeStatus::getTerm));
+        return new ClusterStatus(
+                statuses(results).map(NodeStatus::getClusterId).findFirst().orElse(""),
+                leader.map(status -> OptionalInt.of(status.getNodeId())).orElse(OptionalInt.empty()),
+                nodes,
+                leader.filter(NodeStatus::hasPlacement).map(status -> placement(status.getPlacement())));
+    }
+
+    private static ClusterStatus.Node unreachable(OptionalInt id, String address, Result result) {
+        String error = result instanceof Result.Status other
+                ? "node " + other.status().getNodeId() + " responds at this address"
+                : ((Result.Failed) result).reason();
+        return new ClusterStatus.Node(id, address, Optional.empty(), error);
     }
 
     private static List<SlowWrite> slowest(Map<String, Result> results) {
@@ -184,16 +230,9 @@ final class StatusRound {
         return Duration.of(micros, ChronoUnit.MICROS);
     }
 
-    private static OptionalInt idOf(String address, Map<Integer, String> members) {
-        return members.entrySet().stream()
-                .filter(member -> member.getValue().equals(address))
-                .mapToInt(Map.Entry::getKey)
-                .findFirst();
-    }
-
-    private static ClusterStatus.Node reachable(String address, NodeStatus status) {
+    private static ClusterStatus.Node reachable(String address, String role, NodeStatus status) {
         ClusterStatus.Report report = new ClusterStatus.Report(
-                status.getRole(),
+                role,
                 status.getTerm(),
                 status.getLeaderId(),
                 status.getLeaseLeftMillis(),

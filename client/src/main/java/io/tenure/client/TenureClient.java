@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A client of a Tenure cluster. It connects on first use, finds the leader, and retries each request until it gets a response or
+ * A client of a Tenure cluster. It connects in the background, finds the leader, follows changes of the members, and retries each request until it gets a response or
  * {@link ClientOptions#timeout()} expires. A write is applied at most once, however often it is retried.
  *
  * <p>A call that fails throws one of three exceptions, and an asynchronous call completes its future with the same exception:

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +200,26 @@ class MembersCommandTest {
         String[] args = {"members", "--cluster", cluster.address(0)};
         assertThat(Kv.run(InputStream.nullInputStream(), new CommandOutput(out), new PrintWriter(err), args))
                 .isZero();
+    }
+
+    @Test
+    void statusShowsLearnersAndARemovedNodeThatStillRuns() {
+        cluster.members = Map.of(0, MemberRole.VOTER, 2, MemberRole.LEARNER);
+        assertThat(kv("status")).isZero();
+        assertThat(out.toString()).containsPattern("(?s)\n0 +\\S+ +LEADER.*\n1 +\\S+ +REMOVED.*\n2 +\\S+ +LEARNER");
+        cluster.kill(0);
+        cluster.kill(2);
+        assertThat(kv("status")).isEqualTo(2);
+        assertThat(err).hasToString("kv: only nodes that were removed from the cluster responded\n");
+    }
+
+    @Test
+    void statusNeitherListsNorWaitsForARemovedNodeThatIsGone() {
+        cluster.members = Map.of(0, MemberRole.VOTER);
+        cluster.kill(1);
+        cluster.stopped.put(2, true);
+        assertThat(kv("status --timeout 1h")).isZero();
+        assertThat(out.toString().lines()).hasSize(3).last().asString().contains("LEADER");
     }
 
     @ParameterizedTest

@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
@@ -63,6 +64,9 @@ public final class FakeCluster implements AutoCloseable {
 
     /** What each node tells if it is asked for its slow writes. */
     public final Map<Integer, SlowWrite> slowWrites = new ConcurrentHashMap<>();
+
+    /** The members, once they have changed; null while all nodes are voters. Other nodes report that they were removed. */
+    public volatile Map<Integer, MemberRole> members;
 
     /** Term of every answer. */
     public volatile long term = 7;
@@ -250,8 +254,15 @@ public final class FakeCluster implements AutoCloseable {
         if (node == leader && placement != null) {
             status.setPlacement(placement);
         }
+        Map<Integer, MemberRole> changed = members;
+        if (changed != null) {
+            status.setConfigurationIndex(1).setNextNodeId(servers.size()).setRemoved(!changed.containsKey(node));
+        }
         for (int i = 0; i < servers.size(); i++) {
-            status.addMembers(Member.newBuilder().setNodeId(i).setClientAddress(address(i)));
+            MemberRole role = changed == null ? MemberRole.VOTER : changed.get(i);
+            if (role != null) {
+                status.addMembers(Member.newBuilder().setNodeId(i).setClientAddress(address(i)).setRole(role));
+            }
         }
         return status.build();
     }

@@ -2,12 +2,14 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Operation.State;
+import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -18,7 +20,9 @@ final class Delivery {
     private static final long RECONNECT_FIRST_NANOS = 20_000_000;
     private static final long RECONNECT_LAST_NANOS = 1_000_000_000;
 
+    final KnownNodes known;
     final LeaderSearch search;
+    final MemberRefresh refresh;
     final SessionNumbers numbers = new SessionNumbers();
 
     private final long attemptTimeoutNanos;
@@ -43,7 +47,9 @@ final class Delivery {
 
     Delivery(long attemptTimeoutNanos, List<String> addresses, RandomGenerator random) {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
-        search = new LeaderSearch(addresses, attemptTimeoutNanos, random);
+        known = new KnownNodes(addresses);
+        search = new LeaderSearch(known, attemptTimeoutNanos, random);
+        refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
         nearest = new Nearest(search.nodes());
         silence = new Silence(this, search, attemptTimeoutNanos);
         retry = new Backoff(random, RETRY_FIRST_NANOS, RETRY_LAST_NANOS);
@@ -155,6 +161,7 @@ final class Delivery {
     }
 
     void endAll(long now, String because) {
+        refresh.stop();
         for (Operation each = timers.first(); each != null; each = timers.first()) {
             giveUp(each, because);
         }
@@ -180,6 +187,7 @@ final class Delivery {
         List<Operation> waiting = List.copyOf(node.waiting);
         node.waiting.clear();
         node.connected(now, hello);
+        known.onConnected(node);
         waiting.forEach(operation -> send(now, node, operation));
     }
 
@@ -195,6 +203,7 @@ final class Delivery {
         List<Operation> waiting = List.copyOf(node.waiting);
         actions.add(new Action.Close(node.connection));
         node.disconnected(trouble, now);
+        known.onDisconnected(node);
         connect(now, node);
         node.waiting.addAll(waiting);
         for (Attempt attempt : lost) {
@@ -213,8 +222,12 @@ final class Delivery {
         String cause = node.name() + ": " + reason;
         List<Attempt> lost = node.unanswered();
         List<Operation> waiting = List.copyOf(node.waiting);
+        if (node.state == Node.State.CONNECTED && !node.isRetired) {
+            refresh.onConnectionLost(now);
+        }
         node.failures++;
         node.disconnected(cause, now + reconnect.nanos(node.failures));
+        known.onDisconnected(node);
         search.failed(node);
         for (Attempt attempt : lost) {
             Operation operation = attempt.operation();
@@ -231,12 +244,26 @@ final class Delivery {
         }
     }
 
+    /** Follows the member list in a node's status. */
+    void onStatus(ClientReply reply) {
+        int before = known.version();
+        known.onStatus(reply);
+        if (known.version() != before) {
+            nearest.measureSoon();
+        }
+    }
+
+    void useMembers(Map<Integer, String> addresses) {
+        known.supply(addresses);
+        nearest.measureSoon();
+    }
+
     /** Takes the attempt that an answer belongs to, or null. */
     Attempt take(long now, Node node, long requestId) {
         Attempt attempt = node.answered(now, requestId, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
         if (attempt != null) {
             attempt.operation().attempts.remove(attempt);
-            if (attempt.operation().kind == OperationCase.STATUS) {
+            if (attempt.operation().kind == OperationCase.STATUS && !attempt.operation().isRefresh) {
                 node.measured(now - attempt.sentAtNanos());
             }
         }
@@ -253,12 +280,13 @@ final class Delivery {
             expired(now, due);
         }
         silence.judge(now);
+        refresh.turn(now);
         dispatch(now);
     }
 
     long wakeAt() {
         Operation first = timers.first();
-        long at = first == null ? RequestLogic.NEVER : first.timerNanos;
+        long at = Math.min(refresh.dueAtNanos(), first == null ? RequestLogic.NEVER : first.timerNanos);
         for (Node node : search.nodes()) {
             at = Math.min(at, node.dueAtNanos());
         }
@@ -304,6 +332,7 @@ final class Delivery {
             if (node == null) {
                 readyHere.remove(operation);
                 operation.forgetTried();
+                refresh.onUnserved(now);
                 retryLater(now, operation);
             } else if (node.state == Node.State.CONNECTED) {
                 readyHere.remove(operation);
@@ -328,6 +357,9 @@ final class Delivery {
             prepareWrites(now);
             Node node = ready.isEmpty() ? null : search.target(now);
             if (node == null) {
+                if (!ready.isEmpty()) {
+                    refresh.onUnserved(now);
+                }
                 search.standBys(now).forEach(each -> connect(now, each));
                 return;
             }

@@ -1,8 +1,6 @@
 package io.tenure.client.logic;
 
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -16,11 +14,6 @@ final class LeaderSearch {
     private static final int NONE = -1;
     /** Hints followed in a row without a pause. */
     private static final int HOPS_MAX = 2;
-    /** Addresses known at most; hints may add some. */
-    private static final int ADDRESSES_MAX = 64;
-
-    /** A hint that is longer is none. */
-    private static final int ADDRESS_CHARS_MAX = 300;
 
     private static final long PAUSE_NANOS_MIN = 10_000_000;
     private static final long PAUSE_NANOS_MAX = 250_000_000;
@@ -29,7 +22,8 @@ final class LeaderSearch {
 
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private final KnownNodes known;
+    private final List<Node> nodes;
     private final RandomGenerator random;
     private final long suspicionNanos;
 
@@ -47,11 +41,12 @@ final class LeaderSearch {
 
     private int hops;
     private long resumeAtNanos = Long.MIN_VALUE;
+    /** The {@link KnownNodes#version} when the pause began. A new address ends the pause. */
+    private int pausedAtVersion;
 
-    LeaderSearch(List<String> addresses, long attemptTimeoutNanos, RandomGenerator random) {
-        for (String address : addresses) {
-            nodes.add(new Node(nodes.size(), address));
-        }
+    LeaderSearch(KnownNodes known, long attemptTimeoutNanos, RandomGenerator random) {
+        this.known = known;
+        nodes = known.all();
         this.random = random;
         suspicionNanos = attemptTimeoutNanos;
         cursor = random.nextInt(nodes.size());
@@ -88,7 +83,7 @@ final class LeaderSearch {
 
     /** The node to ask now, or null: then nobody may be asked before {@link #resumeAtNanos}. */
     Node target(long now) {
-        if (now < resumeAtNanos) {
+        if (now < resumeAtNanos && pausedAtVersion == known.version()) {
             return null;
         }
         if (target != NONE && nodes.get(target).availableAtNanos() > now) {
@@ -110,7 +105,12 @@ final class LeaderSearch {
             }
             soonest = Math.min(soonest, node.availableAtNanos());
         }
-        resumeAtNanos = soonest;
+        pauseUntil(soonest);
+    }
+
+    private void pauseUntil(long atNanos) {
+        resumeAtNanos = atNanos;
+        pausedAtVersion = known.version();
     }
 
     private void aim(Node node, boolean newProven) {
@@ -145,7 +145,7 @@ final class LeaderSearch {
             isSearching = true;
             searchingSinceNanos = now;
         }
-        Node hinted = reply.getTerm() >= leaderTerm ? hinted(reply) : null;
+        Node hinted = reply.getTerm() >= leaderTerm ? known.hinted(reply) : null;
         if (hinted != null && leaderTerm >= 0 && reply.getTerm() > leaderTerm) {
             hinted.hinted(reply.getTerm());
         }
@@ -155,7 +155,7 @@ final class LeaderSearch {
             return;
         }
         hops = 0;
-        resumeAtNanos = now + pauseNanos(now);
+        pauseUntil(now + pauseNanos(now));
     }
 
     /** Spread over its second half, so that clients that lost their leader together don't come back together. */
@@ -179,70 +179,23 @@ final class LeaderSearch {
      * @param silent whether nothing else was heard from it since either
      */
     void timedOut(long now, Node node, boolean silent) {
-        if (silent && nodes.size() > 1) { // Else there is nobody to ask first.
+        if (silent && nodes.stream().anyMatch(other -> other != node && !other.isRetired)) { // Else there is nobody to ask first.
             int doublings = Math.min(node.suspicions++, SUSPICION_DOUBLINGS_MAX);
             node.suspectUntilNanos = now + (suspicionNanos << doublings);
         }
         failed(node);
     }
 
-    /** Known ids first (the advertised address may be none that works from here), then addresses. */
-    private Node hinted(ClientReply reply) {
-        Node sameId = null;
-        Node sameAddress = null;
-        for (Node node : nodes) {
-            if (reply.getLeaderId() >= 0 && node.id == reply.getLeaderId()) {
-                if (node.state == Node.State.CONNECTED) {
-                    return node;
-                }
-                sameId = sameId == null ? node : sameId;
-            }
-            if (sameAddress == null && node.address.equals(reply.getLeaderAddress())) {
-                sameAddress = node;
-            }
-        }
-        if (sameAddress != null || sameId != null) {
-            return sameAddress != null ? sameAddress : sameId;
-        }
-        return learn(reply.getLeaderAddress());
-    }
-
-    /** The node at the address, learnt if need be; null if it is no address, or there are too many. */
-    Node at(String address) {
-        for (Node node : nodes) {
-            if (node.address.equals(address)) {
-                return node;
-            }
-        }
-        return learn(address);
-    }
-
-    private Node learn(String address) {
-        if (!isAddress(address) || nodes.size() >= ADDRESSES_MAX) {
-            return null;
-        }
-        Node node = new Node(nodes.size(), address);
-        nodes.add(node);
-        return node;
-    }
-
-    /** Whether it reads host:port, and whoever connects will read it so, too: an answer must not break the client. */
-    static boolean isAddress(String address) {
-        if (address.length() > ADDRESS_CHARS_MAX) {
-            return false;
-        }
-        try {
-            return HostPort.parse(address).port() > 0;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+    /** Whether nodes have denied being the leader for at least this long. */
+    boolean hasSearchedFor(long now, long nanos) {
+        return isSearching && now - searchingSinceNanos >= nanos;
     }
 
     /** Why no node serves, for a person. */
     String trouble() {
         StringBuilder text = new StringBuilder();
         for (Node node : nodes) {
-            if (node.lastError != null) {
+            if (node.lastError != null && (node.isGiven || !node.isRetired)) {
                 text.append(text.length() == 0 ? "" : "; ").append(node.lastError);
             }
         }

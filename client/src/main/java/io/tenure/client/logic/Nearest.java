@@ -34,6 +34,11 @@ final class Nearest {
         return true;
     }
 
+    /** Has the next request measure again, because a new node may be the nearest. */
+    void measureSoon() {
+        measureAtNanos = UNSET;
+    }
+
     /** The same for a client that asks the leader. */
     boolean isTellingDue(long now) {
         if (tellAtNanos == UNSET) {
@@ -50,7 +55,7 @@ final class Nearest {
     /** As far as they were measured. */
     List<RoundTrip> roundTrips() {
         return nodes.stream()
-                .filter(node -> node.id >= 0 && node.roundTripNanos() > 0)
+                .filter(node -> node.id >= 0 && !node.isRetired && node.roundTripNanos() > 0)
                 .map(node -> RoundTrip.newBuilder()
                         .setNodeId(node.id)
                         .setMicros(Math.max(1, node.roundTripNanos() / NANOS_PER_MICRO))

@@ -33,8 +33,13 @@ final class Node {
     final int position;
     final String address;
 
-    /** As the node said in its handshake, -1 before. */
+    /** From the node's handshake or the member list; -1 if it is unknown. */
     int id = -1;
+
+    /** Whether the user gave this address. */
+    boolean isGiven;
+    /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
+    boolean isRetired;
 
     State state = State.IDLE;
     /** Meaningless while idle. */
@@ -92,7 +97,23 @@ final class Node {
 
     /** When it may be chosen as the one to ask. */
     long availableAtNanos() {
+        if (isRetired) {
+            return NEVER;
+        }
         return state == State.IDLE ? Math.max(retryAtNanos, suspectUntilNanos) : suspectUntilNanos;
+    }
+
+    /** Sets the ID. If another node has taken over the address, the round-trip time of its predecessor is discarded. */
+    void identify(int newId) {
+        if (id != newId) {
+            id = newId;
+            roundTripNanos = 0;
+        }
+    }
+
+    /** Whether a request other than a watch is in flight. */
+    boolean owesResponse() {
+        return attempts.size() > polls;
     }
 
     /** Somebody says that it leads that term. If that is news, what was held against it is of the past. */
@@ -129,7 +150,7 @@ final class Node {
         connectedAfterNanos = now - connectingSinceNanos;
         lastHeardNanos = now;
         latencyNanos = 0;
-        id = hello.getNodeId();
+        identify(hello.getNodeId());
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
         lastError = null;

@@ -75,6 +75,9 @@ final class Operation {
     /** Of a probe: what the node is told of the distances measured so far. Null for all others. */
     List<RoundTrip> roundTrips;
 
+    /** Whether it is a probe that only fetches the member list, and does not count as a measurement. */
+    boolean isRefresh;
+
     State state = State.READY;
     /** Null until numbered. */
     WriteId writeId;

@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,6 +35,7 @@ public final class RequestLogic {
     public static final long NEVER = Long.MAX_VALUE;
 
     private final Delivery delivery;
+    private final RandomGenerator random;
     private String clusterId = "";
     private String closedBecause;
     /** Largest index that an answer to a read or a write told of. */
@@ -54,6 +56,7 @@ public final class RequestLogic {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("no address given");
         }
+        this.random = random;
         delivery = new Delivery(attemptTimeoutNanos, addresses, random);
     }
 
@@ -151,7 +154,7 @@ public final class RequestLogic {
 
     /** The same, with its slowest writes if they are wanted. */
     public long status(long now, String address, boolean wantsSlowWrites, long deadlineNanos) {
-        Node asked = delivery.search.at(address);
+        Node asked = delivery.known.at(address);
         Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
         operation.wantsSlowWrites = wantsSlowWrites;
         if (asked == null) {
@@ -326,9 +329,35 @@ public final class RequestLogic {
         }
     }
 
-    /** The addresses known: those given, then those learnt from hints. */
+    /** The addresses in use: those given, then those learned from the cluster, without those of removed nodes. */
     public List<String> addresses() {
-        return delivery.search.nodes().stream().map(node -> node.address).toList();
+        return delivery.known.all().stream()
+                .filter(node -> !node.isRetired)
+                .map(node -> node.address)
+                .toList();
+    }
+
+    /** Returns a number that changes whenever {@link #addresses} does. */
+    public int addressesVersion() {
+        return delivery.known.version();
+    }
+
+    /** Returns whether a node has reported that the cluster's members are no longer those that it began with. */
+    public boolean haveMembersChanged() {
+        return delivery.known.haveMembersChanged();
+    }
+
+    /** From now on, fetches the member list every few seconds, even while there are no operations. */
+    public void refreshMembers(long now) {
+        if (closedBecause == null) {
+            delivery.refresh.start(now, random.nextInt());
+        }
+    }
+
+    /** For an owner that knows the members itself: uses these client addresses, by node ID, in place of all earlier ones. */
+    public void useMembers(long now, Map<Integer, String> addresses) {
+        delivery.useMembers(addresses);
+        wantTurn(now);
     }
 
     private void answered(long now, Attempt attempt, ClientReply reply) {
@@ -343,6 +372,9 @@ public final class RequestLogic {
         }
         if (outcome == Outcome.NOT_LEADER || outcome == Outcome.UNKNOWN || isBusyFollower(reply)) {
             delivery.search.refused(now, attempt.node(), reply);
+        }
+        if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
+            delivery.refresh.onUnserved(now); // The node may have been removed.
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
             delivery.search.leads(attempt.node(), reply.getTerm());
@@ -394,6 +426,9 @@ public final class RequestLogic {
             delivery.search.refused(now, attempt.node(), reply);
         } else if (operation.kind != OperationCase.STATUS && !operation.isLocal()) {
             delivery.search.leads(attempt.node(), reply.getTerm());
+        }
+        if (operation.kind == OperationCase.STATUS) {
+            delivery.onStatus(reply);
         }
         if (operation.kind == OperationCase.OPEN_SESSION) {
             if (reply.getSession().getSession() == 0) {

@@ -20,7 +20,9 @@ import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 import io.tenure.transport.Network;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +61,9 @@ public final class Forwarder implements Stage {
     private final long startNanos;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
     private final RequestDriver driver;
+    /** The client addresses that the logic was last given. The cluster view returns a new map after each change. */
+    private Map<Integer, HostPort> members;
+
     private int ended;
     private boolean isClosed;
 
@@ -77,13 +82,15 @@ public final class Forwarder implements Stage {
                 .setKeyBytesMax(Limits.KEY_BYTES_MAX)
                 .setValueBytesMax(valueBytesMax)
                 .build();
+        members = cluster.clientAddresses();
         logic = new RequestLogic(
                 TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
-                cluster.clientAddresses().values().stream()
+                members.values().stream()
                         .map(HostPort::toString)
                         .toList(),
                 new SplittableRandom());
         logic.expectCluster(cluster.clusterId());
+        useMembers();
         driver = new RequestDriver(
                 logic, new Events(), network.channels(), ATTEMPT_MILLIS, network.resolver(), InetAddress::getAllByName);
     }
@@ -141,8 +148,11 @@ public final class Forwarder implements Stage {
 
         /** Asks one member once. It succeeds with {@link Result.Status}. */
         public CompletableFuture<Result> status(int member, int timeoutMillis) {
-            String address = cluster.clientAddresses().get(member).toString();
-            return submit(visitor -> {}, 0, timeoutMillis, (now, deadline) -> logic.status(now, address, deadline));
+            HostPort address = cluster.clientAddresses().get(member);
+            if (address == null) {
+                return refused(Result.Failure.NOT_DONE, Outcome.OUTCOME_UNSPECIFIED, "node " + member + " is not a member");
+            }
+            return submit(visitor -> {}, 0, timeoutMillis, (now, deadline) -> logic.status(now, address.toString(), deadline));
         }
 
         private CompletableFuture<Result> submit(RequestGate.Keys keys, long bytes, int timeoutMillis, Start start) {
@@ -171,7 +181,23 @@ public final class Forwarder implements Stage {
                 new Result.Failed(failure, cluster.nodeId(), -1, reason, null, outcome));
     }
 
+    @SuppressWarnings("ReferenceEquality") // This runs for each request, and an equal map does no harm.
+    private void followMembers() {
+        Map<Integer, HostPort> current = cluster.clientAddresses();
+        if (current != members) {
+            members = current;
+            useMembers();
+        }
+    }
+
+    private void useMembers() {
+        Map<Integer, String> addresses = new HashMap<>();
+        members.forEach((id, address) -> addresses.put(id, address.toString()));
+        logic.useMembers(now(), addresses);
+    }
+
     private void start(Pending request, Start start, long deadline) {
+        followMembers();
         pending.put(start.start(now(), deadline), request);
         wakeup.wake();
     }
@@ -191,6 +217,7 @@ public final class Forwarder implements Stage {
 
     @Override
     public int doWork() {
+        followMembers();
         logic.tick(now());
         driver.carryOutActions();
         driver.flush(UNSENT_BYTES_MAX);

@@ -1,0 +1,229 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NodeStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest member list.
+ * An address whose node has left the cluster is retired, and gets no requests until another member turns out to have it.
+ */
+final class KnownNodes {
+    /** The number of positions, which {@link Operation} keeps in the bits of a long. */
+    private static final int ADDRESSES_MAX = 64;
+
+    private static final int ADDRESS_CHARS_MAX = 300;
+
+    private final List<Node> nodes = new ArrayList<>();
+    /** The IDs of the nodes that have reported their own removal. */
+    private final Set<Integer> selfReported = new HashSet<>();
+
+    /** The client addresses of the members, by ID. It is empty while the members have never changed. */
+    private Map<Integer, String> members = Map.of();
+
+    private long configurationIndex;
+    private int nextNodeId;
+    /** Whether the owner supplies the member list, so that the lists in status responses are ignored. */
+    private boolean isSupplied;
+
+    private int version;
+
+    KnownNodes(List<String> addresses) {
+        for (String address : addresses) {
+            Node node = new Node(nodes.size(), address);
+            node.isGiven = true;
+            nodes.add(node);
+        }
+    }
+
+    /** All nodes by position, including retired ones. The list is a live view. */
+    List<Node> all() {
+        return nodes;
+    }
+
+    /** A number that changes whenever an address is added, retired or taken back into use. */
+    int version() {
+        return version;
+    }
+
+    boolean haveMembersChanged() {
+        return configurationIndex > 0 || !selfReported.isEmpty();
+    }
+
+    private boolean isRemoved(int id) {
+        return selfReported.contains(id) || (id >= 0 && id < nextNodeId && !members.containsKey(id));
+    }
+
+    /** Takes the member list from a node's status, unless a newer one is known. */
+    void onStatus(ClientReply reply) {
+        NodeStatus status = reply.getStatus();
+        if (isSupplied) {
+            return;
+        }
+        boolean isNews = status.getRemoved() && selfReported.add(status.getNodeId());
+        // A removed node no longer receives the log, so its list loses a tie.
+        boolean isNewest = status.getRemoved()
+                ? status.getConfigurationIndex() > configurationIndex || members.isEmpty()
+                : status.getConfigurationIndex() >= Math.max(1, configurationIndex);
+        if (isNewest) {
+            configurationIndex = status.getConfigurationIndex();
+            nextNodeId = status.getNextNodeId();
+            members = new TreeMap<>();
+            for (Member member : status.getMembersList()) {
+                members.put(member.getNodeId(), member.getClientAddress());
+            }
+        }
+        if (isNews || isNewest) {
+            applyMembers();
+        }
+        if (status.getRemoved()) {
+            hinted(reply);
+        }
+    }
+
+    /** Uses this member list from now on, in place of the given addresses and the lists in status responses. */
+    void supply(Map<Integer, String> addressesById) {
+        isSupplied = true;
+        members = new TreeMap<>(addressesById);
+        nodes.forEach(node -> node.isGiven = false);
+        applyMembers();
+    }
+
+    private void applyMembers() {
+        for (Node node : nodes) {
+            setRetired(node, hasLeft(node));
+        }
+        members.forEach((id, address) -> {
+            // The advertised address may not work from here, so it is not added while another one does.
+            Node node = isRemoved(id) || isConnectedTo(id) ? null : at(address);
+            if (node != null && node.state != Node.State.CONNECTED) {
+                node.identify(id);
+            }
+        });
+    }
+
+    /** Whether the address no longer leads to a member, as far as the member list shows. */
+    private boolean hasLeft(Node node) {
+        if (node.state == Node.State.CONNECTED) {
+            return isSupplied ? !node.address.equals(members.get(node.id)) : isRemoved(node.id);
+        }
+        if (isListed(node.address)) {
+            return false;
+        }
+        // A given address that has never responded may be the only way to a member, unless all members are reached without it.
+        boolean isUnneeded =
+                node.id < 0 && node.failures > 0 && members.keySet().stream().allMatch(this::isConnectedTo);
+        return node.isRetired || !node.isGiven || isRemoved(node.id) || isUnneeded;
+    }
+
+    private boolean isListed(String address) {
+        return members.entrySet().stream()
+                .anyMatch(member -> member.getValue().equals(address) && !isRemoved(member.getKey()));
+    }
+
+    private boolean isConnectedTo(int id) {
+        return nodes.stream().anyMatch(node -> node.id == id && node.state == Node.State.CONNECTED && !node.isRetired);
+    }
+
+    /** The handshake has shown which node has the address now. */
+    void onConnected(Node node) {
+        setRetired(node, isRemoved(node.id));
+    }
+
+    /** The next connection may reach the member that has taken over the address of a removed node. */
+    void onDisconnected(Node node) {
+        if (node.isRetired && isListed(node.address)) {
+            setRetired(node, false);
+        }
+    }
+
+    private void setRetired(Node node, boolean isRetired) {
+        if (node.isRetired != isRetired) {
+            node.isRetired = isRetired;
+            version++;
+        }
+    }
+
+    /**
+     * Returns the node that a response names as the leader, or null. A known ID is preferred to the address, because the advertised
+     * address may not work from here.
+     */
+    Node hinted(ClientReply reply) {
+        if (isRemoved(reply.getLeaderId())) {
+            return null;
+        }
+        Node sameId = null;
+        Node sameAddress = null;
+        for (Node node : nodes) {
+            if (reply.getLeaderId() >= 0 && node.id == reply.getLeaderId() && !node.isRetired) {
+                if (node.state == Node.State.CONNECTED) {
+                    return node;
+                }
+                sameId = sameId == null ? node : sameId;
+            }
+            if (sameAddress == null && node.address.equals(reply.getLeaderAddress())) {
+                sameAddress = node;
+            }
+        }
+        if (sameAddress == null) {
+            return sameId != null ? sameId : add(reply.getLeaderAddress());
+        }
+        if (sameAddress.state != Node.State.CONNECTED) {
+            setRetired(sameAddress, false);
+        }
+        return sameAddress;
+    }
+
+    /** Returns the node at the address, which is added if it is new. It returns null if the address is invalid, or there are too many. */
+    Node at(String address) {
+        for (Node node : nodes) {
+            if (node.address.equals(address)) {
+                return node;
+            }
+        }
+        return add(address);
+    }
+
+    private Node add(String address) {
+        int position = nodes.size() < ADDRESSES_MAX ? nodes.size() : reusablePosition();
+        if (position < 0 || !isAddress(address)) {
+            return null;
+        }
+        Node node = new Node(position, address);
+        if (position == nodes.size()) {
+            nodes.add(node);
+        } else {
+            nodes.set(position, node);
+        }
+        version++;
+        return node;
+    }
+
+    private int reusablePosition() {
+        for (Node node : nodes) {
+            if (node.isRetired && !node.isGiven && node.state == Node.State.IDLE) {
+                return node.position;
+            }
+        }
+        return -1;
+    }
+
+    /** Whether the text is a host:port that the driver can parse too, because a response must not break the client. */
+    static boolean isAddress(String address) {
+        if (address.length() > ADDRESS_CHARS_MAX) {
+            return false;
+        }
+        try {
+            return HostPort.parse(address).port() > 0;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}
