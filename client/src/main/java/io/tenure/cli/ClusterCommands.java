@@ -59,12 +59,16 @@ final class ClusterCommands {
         public Integer call() {
             ClusterStatus status = kv.client().status();
             Answers.printStatus(kv.out(), kv.format(), status);
-            List<ClusterStatus.Report> reports =
-                    status.nodes().stream().flatMap(node -> node.report().stream()).toList();
+            List<ClusterStatus.Report> reports = status.nodes().stream()
+                    .flatMap(node -> node.report().stream())
+                    .toList();
             if (reports.stream().anyMatch(report -> !report.role().equals(ClusterStatus.Report.REMOVED))) {
                 return Kv.DONE;
             }
-            kv.printError(reports.isEmpty() ? "no node responded" : "only nodes that were removed from the cluster responded");
+            kv.printError(
+                    reports.isEmpty()
+                            ? "no node responded"
+                            : "only nodes that were removed from the cluster responded");
             return Kv.NOT_DONE;
         }
     }

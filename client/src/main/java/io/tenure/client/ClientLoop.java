@@ -78,7 +78,8 @@ final class ClientLoop implements RequestDriver.Owner {
         driver = new RequestDriver(
                 logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers, new HostNames()::lookUp);
         thread.join(this);
-        // Even a client that is not used yet must follow the members, or its first call may find all its addresses gone.
+        // Even a client that is not used yet must follow the members, or its first call may find all its addresses
+        // gone.
         loop.execute(() -> run(() -> {
             logic.refreshMembers(now());
             onInput();

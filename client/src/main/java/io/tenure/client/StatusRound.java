@@ -43,7 +43,8 @@ final class StatusRound {
     }
 
     static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
-        return loop.handOut(new StatusRound(loop, addresses, false).start()).thenApply(results -> summary(results, addresses));
+        return loop.handOut(new StatusRound(loop, addresses, false).start())
+                .thenApply(results -> summary(results, addresses));
     }
 
     static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {
@@ -56,7 +57,8 @@ final class StatusRound {
         first.forEach(loop::submit);
         CompletableFuture<Void> all =
                 CompletableFuture.allOf(first.stream().map(call -> call.future).toArray(CompletableFuture[]::new));
-        // A node that is gone may use up the whole timeout, so the others are asked after one attempt's time at the latest.
+        // A node that is gone may use up the whole timeout, so the others are asked after one attempt's time at the
+        // latest.
         return loop.orAttempt(all).thenCompose(nothing -> {
             first.forEach(this::advanceAfter);
             return finished;
@@ -121,7 +123,8 @@ final class StatusRound {
 
     private static Stream<NodeStatus> statuses(Map<String, Result> results) {
         return results.values().stream()
-                .flatMap(result -> result instanceof Result.Status answer ? Stream.of(answer.status()) : Stream.empty());
+                .flatMap(
+                        result -> result instanceof Result.Status answer ? Stream.of(answer.status()) : Stream.empty());
     }
 
     /**
@@ -139,7 +142,8 @@ final class StatusRound {
             Map<Integer, Member> byId = new LinkedHashMap<>();
             newest.getMembersList().forEach(member -> byId.put(member.getNodeId(), member));
             statuses(results).filter(NodeStatus::getRemoved).forEach(status -> byId.remove(status.getNodeId()));
-            return new Members(byId, newest.getNextNodeId(), newest.getConfigurationIndex() > 0 && !newest.getRemoved());
+            return new Members(
+                    byId, newest.getNextNodeId(), newest.getConfigurationIndex() > 0 && !newest.getRemoved());
         }
 
         String roleOf(NodeStatus status) {

@@ -261,7 +261,10 @@ public final class FakeCluster implements AutoCloseable {
         for (int i = 0; i < servers.size(); i++) {
             MemberRole role = changed == null ? MemberRole.VOTER : changed.get(i);
             if (role != null) {
-                status.addMembers(Member.newBuilder().setNodeId(i).setClientAddress(address(i)).setRole(role));
+                status.addMembers(Member.newBuilder()
+                        .setNodeId(i)
+                        .setClientAddress(address(i))
+                        .setRole(role));
             }
         }
         return status.build();

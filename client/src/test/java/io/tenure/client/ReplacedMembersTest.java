@@ -29,7 +29,9 @@ class ReplacedMembersTest {
                 cluster.kill(0);
                 client.set("a", "1");
                 assertThat(client.backgroundClient().get("a")).contains("1");
-                assertThat(client.status().nodes()).extracting(ClusterStatus.Node::id).containsExactly(OptionalInt.of(1));
+                assertThat(client.status().nodes())
+                        .extracting(ClusterStatus.Node::id)
+                        .containsExactly(OptionalInt.of(1));
             }
         }
     }

@@ -245,11 +245,12 @@ final class Delivery {
     }
 
     /** Follows the member list in a node's status. */
-    void onStatus(ClientReply reply) {
+    void onStatus(long now, ClientReply reply) {
         int before = known.version();
         known.onStatus(reply);
         if (known.version() != before) {
             nearest.measureSoon();
+            refresh.soon(now);
         }
     }
 
@@ -289,6 +290,11 @@ final class Delivery {
         long at = Math.min(refresh.dueAtNanos(), first == null ? RequestLogic.NEVER : first.timerNanos);
         for (Node node : search.nodes()) {
             at = Math.min(at, node.dueAtNanos());
+            if (!readyHere.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
+                at = Math.min(
+                        at,
+                        node.availableAtNanos()); // It may serve before the connection that the reads wait for opens.
+            }
         }
         boolean isPaused = !ready.isEmpty() && search.resumeAtNanos() > lastTurnNanos;
         return isPaused ? Math.min(at, search.resumeAtNanos()) : at;
@@ -329,16 +335,18 @@ final class Delivery {
         }
         for (Operation operation : List.copyOf(readyHere)) {
             Node node = nearest.choose(now, operation);
+            if (node == null || node.state != Node.State.CONNECTED) {
+                // One after another, nodes that never respond could use up the time before a live one is tried.
+                nearest.available(now).forEach(each -> connect(now, each));
+            }
             if (node == null) {
                 readyHere.remove(operation);
                 operation.forgetTried();
-                refresh.onUnserved(now);
+                refresh.soon(now);
                 retryLater(now, operation);
             } else if (node.state == Node.State.CONNECTED) {
                 readyHere.remove(operation);
                 send(now, node, operation);
-            } else {
-                connect(now, node);
             }
         }
     }
@@ -358,7 +366,7 @@ final class Delivery {
             Node node = ready.isEmpty() ? null : search.target(now);
             if (node == null) {
                 if (!ready.isEmpty()) {
-                    refresh.onUnserved(now);
+                    refresh.soon(now);
                 }
                 search.standBys(now).forEach(each -> connect(now, each));
                 return;

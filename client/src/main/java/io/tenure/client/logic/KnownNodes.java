@@ -117,7 +117,8 @@ final class KnownNodes {
         if (isListed(node.address)) {
             return false;
         }
-        // A given address that has never responded may be the only way to a member, unless all members are reached without it.
+        // A given address that has never responded may be the only way to a member, unless all members are reached
+        // without it.
         boolean isUnneeded =
                 node.id < 0 && node.failures > 0 && members.keySet().stream().allMatch(this::isConnectedTo);
         return node.isRetired || !node.isGiven || isRemoved(node.id) || isUnneeded;

@@ -179,7 +179,9 @@ final class LeaderSearch {
      * @param silent whether nothing else was heard from it since either
      */
     void timedOut(long now, Node node, boolean silent) {
-        if (silent && nodes.stream().anyMatch(other -> other != node && !other.isRetired)) { // Else there is nobody to ask first.
+        if (silent
+                && nodes.stream()
+                        .anyMatch(other -> other != node && !other.isRetired)) { // Else there is nobody to ask first.
             int doublings = Math.min(node.suspicions++, SUSPICION_DOUBLINGS_MAX);
             node.suspectUntilNanos = now + (suspicionNanos << doublings);
         }

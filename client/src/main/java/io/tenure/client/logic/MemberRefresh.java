@@ -46,8 +46,8 @@ final class MemberRefresh {
         advanceTo(Math.max(now, lastNanos + SOON_NANOS));
     }
 
-    /** A request has found no node that serves it. */
-    void onUnserved(long now) {
+    /** Brings the next refresh forward, because a request has found no node that serves it, or because the members are changing. */
+    void soon(long now) {
         advanceTo(now + SOON_NANOS);
     }
 

@@ -71,7 +71,9 @@ final class Nearest {
         Node best = null;
         for (Node node : nodes) {
             boolean fit = node.availableAtNanos() <= now && !operation.hasTried(node);
-            if (fit && (best == null || rank(node) < rank(best))) {
+            // A read that a live node could not serve yet returns there, instead of waiting for a node that is down.
+            boolean isDown = node.state != Node.State.CONNECTED && node.failures > 0;
+            if (fit && !(isDown && operation.hasTriedAny()) && (best == null || rank(node) < rank(best))) {
                 best = node;
             }
         }

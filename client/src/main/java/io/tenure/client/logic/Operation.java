@@ -162,6 +162,10 @@ final class Operation {
         return (triedNodes & 1L << node.position) != 0;
     }
 
+    boolean hasTriedAny() {
+        return triedNodes != 0;
+    }
+
     /** Whether it has never had to wait, as it does once all nodes are tried. */
     boolean isInFirstRound() {
         return refusals == 0;

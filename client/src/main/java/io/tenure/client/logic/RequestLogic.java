@@ -374,7 +374,7 @@ public final class RequestLogic {
             delivery.search.refused(now, attempt.node(), reply);
         }
         if (outcome == Outcome.NOT_LEADER && operation.isLocal()) {
-            delivery.refresh.onUnserved(now); // The node may have been removed.
+            delivery.refresh.soon(now); // The node may have been removed.
         }
         if (outcome == Outcome.SESSION_EXPIRED || outcome == Outcome.NUMBER_TOO_OLD) {
             delivery.search.leads(attempt.node(), reply.getTerm());
@@ -428,7 +428,7 @@ public final class RequestLogic {
             delivery.search.leads(attempt.node(), reply.getTerm());
         }
         if (operation.kind == OperationCase.STATUS) {
-            delivery.onStatus(reply);
+            delivery.onStatus(now, reply);
         }
         if (operation.kind == OperationCase.OPEN_SESSION) {
             if (reply.getSession().getSession() == 0) {

@@ -247,14 +247,18 @@ class FollowsMembersTest {
                 logic.disconnected(now, connect.connection(), "connection refused");
             } else {
                 connections.put(connect.connection(), connect.address());
-                logic.connected(now, connect.connection(), LogicScript.hello(node).build());
+                logic.connected(
+                        now, connect.connection(), LogicScript.hello(node).build());
             }
         } else if (action instanceof Action.Send send) {
             int node = running.get(connections.get(send.connection()));
             now += 1_000;
             askedNodes.add(node);
             requests.add(send.request());
-            logic.reply(now, send.connection(), reply(node, send.request()).setId(send.request().getId()).build());
+            logic.reply(
+                    now,
+                    send.connection(),
+                    reply(node, send.request()).setId(send.request().getId()).build());
         } else if (action instanceof Action.Close close) {
             connections.remove(close.connection());
         } else if (action instanceof Action.Complete complete) {
@@ -282,7 +286,8 @@ class FollowsMembersTest {
                 .setNodeId(node)
                 .setConfigurationIndex(configurationIndex)
                 .setNextNodeId(nextNodeId);
-        members.forEach((id, address) -> status.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(address)));
+        members.forEach((id, address) ->
+                status.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(address)));
         return status;
     }
 }

@@ -85,9 +85,7 @@ public final class Forwarder implements Stage {
         members = cluster.clientAddresses();
         logic = new RequestLogic(
                 TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
-                members.values().stream()
-                        .map(HostPort::toString)
-                        .toList(),
+                members.values().stream().map(HostPort::toString).toList(),
                 new SplittableRandom());
         logic.expectCluster(cluster.clusterId());
         useMembers();
@@ -150,9 +148,14 @@ public final class Forwarder implements Stage {
         public CompletableFuture<Result> status(int member, int timeoutMillis) {
             HostPort address = cluster.clientAddresses().get(member);
             if (address == null) {
-                return refused(Result.Failure.NOT_DONE, Outcome.OUTCOME_UNSPECIFIED, "node " + member + " is not a member");
+                return refused(
+                        Result.Failure.NOT_DONE, Outcome.OUTCOME_UNSPECIFIED, "node " + member + " is not a member");
             }
-            return submit(visitor -> {}, 0, timeoutMillis, (now, deadline) -> logic.status(now, address.toString(), deadline));
+            return submit(
+                    visitor -> {},
+                    0,
+                    timeoutMillis,
+                    (now, deadline) -> logic.status(now, address.toString(), deadline));
         }
 
         private CompletableFuture<Result> submit(RequestGate.Keys keys, long bytes, int timeoutMillis, Start start) {

@@ -78,6 +78,13 @@ final class ForwarderTest {
     }
 
     @Test
+    void askingANodeThatIsNoLongerAMemberIsNotDone() throws Exception {
+        assertThat(failure(submit(() -> forwarder.status(9999, PATIENCE_MILLIS)))
+                        .reason())
+                .isEqualTo("node 9999 is not a member");
+    }
+
+    @Test
     void writesThroughALeaderOnAnotherNode(@TempDir Path directory) throws Exception {
         local.follow(0, -1);
         String settings = """
