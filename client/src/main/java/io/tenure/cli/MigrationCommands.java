@@ -7,8 +7,10 @@ import io.tenure.cli.migration.JsonSource;
 import io.tenure.cli.migration.Progress;
 import io.tenure.cli.migration.RedisSource;
 import io.tenure.cli.migration.RedisUrl;
+import io.tenure.cli.migration.SizeLimits;
 import io.tenure.cli.migration.Skipped;
 import io.tenure.cli.migration.Source;
+import io.tenure.client.ClientOptions;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureException;
@@ -31,7 +33,7 @@ final class MigrationCommands {
     private MigrationCommands() {}
 
     /** The outcome of the one request that failed would contradict that of the whole command, so it is left out. */
-    private static String reason(TenureException failure) {
+    private static String reason(Throwable failure) {
         return failure.getMessage().replaceFirst("^(not done|outcome unknown): ", "");
     }
 
@@ -58,19 +60,37 @@ final class MigrationCommands {
         @Override
         public Integer call() throws IOException {
             KeyRange range = keys.range(new Spelling());
-            try (Progress progress = Progress.ofExport(kv.err())) {
-                new Exporter(kv.clientForLongCommand(), kv.out()).run(range, progress);
+            Exporter exporter;
+            InterruptNotice notice = new InterruptNotice(kv.err(), "the export is incomplete");
+            try (notice;
+                    Progress progress = Progress.ofExport(kv.err())) {
+                exporter = new Exporter(kv.clientForLongCommand(), kv.out());
+                exporter.run(range, progress);
             } catch (TenureException e) {
                 kv.printError(INCOMPLETE + reason(e));
                 return e instanceof InvalidRequestException ? Kv.REFUSED : Kv.NOT_DONE;
             }
             if (kv.out().isWritable()) {
-                return Kv.DONE;
+                return exporter.exported() > 0 ? Kv.DONE : reportNoKeys();
             }
             // Unlike for a scan, a reader that exits early is an error: a script would take a part for the whole.
             String reason = kv.out().failure().map(IOException::getMessage).orElse("the reader closed the pipe");
             kv.err().println("kv: " + INCOMPLETE + "the output could not be written: " + reason);
             return Kv.NOT_DONE;
+        }
+
+        private int reportNoKeys() {
+            String prefix = keys.prefix();
+            if (prefix != null && prefix.matches("(?i).*\\.(jsonl?|ndjson|txt|gz)")) {
+                kv.err()
+                        .println("kv: nothing was exported, because no key has the prefix '" + prefix
+                                + "'; to write to a file, run: kv export > " + prefix);
+                return Kv.REFUSED;
+            }
+            kv.err()
+                    .println("kv: the export is empty, because "
+                            + (prefix == null ? "no key was found" : "no key has the prefix '" + prefix + "'"));
+            return Kv.DONE;
         }
     }
 
@@ -105,6 +125,13 @@ final class MigrationCommands {
                 description = "Allow a node of a Redis Cluster, and copy only the keys of that node.")
         private boolean isSingleNode;
 
+        @Option(
+                names = "--allow-empty-values",
+                description =
+                        "Accept output of etcdctl that has no values, although it looks like that of --keys-only.")
+        private boolean allowsEmptyValues;
+
+        /** Null until the cluster has responded. */
         private Importer importer;
         /** Null until the copying begins. */
         private Source source;
@@ -114,11 +141,13 @@ final class MigrationCommands {
             checkUsage();
             RedisUrl redis = redisUrl == null ? null : RedisUrl.parse(redisUrl);
             long startNanos = System.nanoTime();
-            try (SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
+            InterruptNotice notice = new InterruptNotice(
+                    kv.err(), "some keys may have been imported, and it is safe to run the import again");
+            try (notice;
+                    SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
                 Duration redisTimeout = kv.client().options().timeout();
-                importer = new Importer(kv.clientForLongCommand());
                 int code = run(redis == null ? null : new RedisSource(redis, redisTimeout), channel);
-                kv.recordWrite(importer.mayHaveWritten());
+                kv.recordWrite(mayHaveWritten());
                 if (code == Kv.DONE) {
                     printSummary((System.nanoTime() - startNanos) / 1_000_000);
                 }
@@ -148,10 +177,12 @@ final class MigrationCommands {
 
         private int run(RedisSource redis, SeekableByteChannel channel) {
             try (Progress progress = Progress.onStandardError(kv.err())) {
+                ClientOptions withUsualTimeout = kv.client().options();
+                importer = new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout));
                 if (redis != null) {
                     copyRedis(redis, progress);
                 } else {
-                    source = new JsonSource(channel == null ? kv.in() : checked(channel, progress));
+                    source = new JsonSource(channel == null ? kv.in() : checked(channel, progress), allowsEmptyValues);
                     importer.copy(source, progress);
                 }
                 return Kv.DONE;
@@ -159,8 +190,15 @@ final class MigrationCommands {
                 kv.printError(reason(e));
                 return stopped(false);
             } catch (IOException e) {
+                if (importer == null) {
+                    kv.printError(e.getMessage());
+                    return stopped(false);
+                }
                 String name = isStandardInput() ? "standard input" : file;
                 kv.err().println("kv: " + (name == null ? "" : name + ": ") + e.getMessage());
+                for (Throwable unwritten : e.getSuppressed()) {
+                    kv.printError("the keys before that could not all be written: " + reason(unwritten));
+                }
                 return stopped(e instanceof InvalidInputException);
             }
         }
@@ -178,15 +216,19 @@ final class MigrationCommands {
             InputStream in = Channels.newInputStream(channel);
             if (Files.isRegularFile(FileNames.path(file))) {
                 long start = channel.position();
-                importer.check(new JsonSource(in), progress);
+                importer.check(new JsonSource(in, allowsEmptyValues), progress);
                 channel.position(start);
             }
             return in;
         }
 
+        private boolean mayHaveWritten() {
+            return importer != null && importer.mayHaveWritten();
+        }
+
         /** Reports how far a failed import came, and returns the exit code. */
         private int stopped(boolean isInvalid) {
-            if (!importer.mayHaveWritten()) {
+            if (!mayHaveWritten()) {
                 kv.err().println("kv: nothing was imported");
                 return isInvalid ? Kv.REFUSED : Kv.NOT_DONE;
             }
@@ -198,10 +240,14 @@ final class MigrationCommands {
 
         private void printSummary(long elapsedMillis) {
             Collection<Skipped.Reason> skipped = source.skipped().reasons();
-            if (source instanceof JsonSource json && json.lacksValues()) {
-                kv.err()
-                        .println(
-                                "kv: all values from etcd are empty; if etcdctl ran with --keys-only, repeat without it");
+            if (importer.imported() == 0 && skipped.isEmpty()) {
+                kv.err().println("kv: nothing was imported, because the source has no keys");
+            }
+            if (source instanceof RedisSource redis) {
+                redis.otherDatabases()
+                        .forEach((number, count) -> kv.err()
+                                .println("kv: database " + number + " of Redis has " + keys(count)
+                                        + "; to import that database too, end the URL with /" + number));
             }
             if (kv.format() == Kv.Format.JSON) {
                 Answers.printJson(kv.out(), json -> {

@@ -22,6 +22,11 @@ final class RangeOptions {
     @Option(names = "--key", paramLabel = "KEY", description = "Select only this key.")
     private String key;
 
+    /** Null if none was given. */
+    String prefix() {
+        return prefix;
+    }
+
     KeyRange range(Spelling spelling) throws IOException {
         boolean hasBound = start != null || before != null;
         if ((prefix != null && (hasBound || key != null)) || (hasBound && key != null)) {

@@ -148,7 +148,8 @@ final class ExportImportTest {
         String good = expiring(lines(1000, "v").replace("\"k1", "\"" + "k".repeat(200)));
         for (String bad : List.of(line("a", "v".repeat(101)), line("k".repeat(301), ""))) {
             assertThat(kv("import", file(good + bad))).isEqualTo(1);
-            assertThat(err.toString()).contains("line 1001, key '", "the cluster rejects it", "nothing was imported");
+            assertThat(err.toString())
+                    .contains("line 1001, key '", "the cluster rejects it", "BytesMax", "nothing was imported");
         }
         assertThat(count()).isZero();
 
@@ -158,7 +159,7 @@ final class ExportImportTest {
 
         in = stream(line("a", "1") + line("b", "v".repeat(101)));
         assertThat(kv("import", "-")).isEqualTo(1);
-        assertThat(err.toString()).contains("line 2, key 'b'", "101 bytes");
+        assertThat(err.toString()).contains("line 2, key 'b'", "101 bytes", "limits.valueBytesMax");
     }
 
     @Test
@@ -169,6 +170,69 @@ final class ExportImportTest {
         assertThat(printed()).isEqualTo(lines(1200, "v"));
         assertThat(kv("import", file(expiring(line("a", "1"))))).isEqualTo(1);
         assertThat(err.toString()).contains("line 1, key 'a'", "formatMax");
+    }
+
+    @Test
+    void aFileThatIsRefusedDoesNotUpgradeTheFormat() throws IOException {
+        ClusterWithPorts cluster = start(1, "limits: {keyBytesMax: 10}");
+        assertThat(kv("import", file(line("a", "large") + line("k".repeat(11), ""))))
+                .isEqualTo(1);
+        assertThat(cluster.log(0)).noneMatch(entry -> entry.startsWith("FORMAT"));
+    }
+
+    @Test
+    void anEmptyExportOrImportSaysSo() throws IOException {
+        start(1, "");
+        assertThat(kv("export", "out.jsonl")).isEqualTo(1);
+        assertThat(err.toString()).contains("kv export > out.jsonl");
+        assertThat(kv("export", "user/")).isZero();
+        assertThat(err.toString()).contains("no key has the prefix 'user/'");
+        assertThat(kv("import", "-")).isZero();
+        assertThat(err.toString()).contains("the source has no keys");
+    }
+
+    @Test
+    void aBadLineIsNamedAlthoughTheKeysBeforeItCannotBeWritten() throws IOException {
+        start(1, "formatMax: 1");
+        in = stream(expiring(line("a", "1")) + "oops\n");
+        assertThat(kv("import", "-")).isEqualTo(1);
+        assertThat(err.toString()).contains("line 2", "invalid JSON", "line 1, key 'a'");
+    }
+
+    @Test
+    void anInterruptedImportSaysThatItIsIncomplete() throws Exception {
+        start(1, "");
+        Path output = directory.resolve("output");
+        Process kv = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Kv.class.getName(),
+                        "import",
+                        "-",
+                        "--timeout=60s",
+                        "--cluster=" + client.options().addresses().get(0))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            kv.getOutputStream().write(lines(2000, "v").getBytes(UTF_8));
+            kv.getOutputStream().flush();
+            ClusterWithPorts.await("the first keys", () -> count() > 0);
+            kv.toHandle().destroy();
+            assertThat(kv.waitFor()).isEqualTo(143);
+            assertThat(output).content().contains("kv: interrupted; some keys may have been imported");
+        } finally {
+            kv.destroyForcibly();
+        }
+    }
+
+    @Test
+    void theHttpPortIsNotMistakenForTheClientPort() throws IOException {
+        int port = start(1, "").httpPort(0);
+        assertThat(kv("import", "-", "--cluster", "127.0.0.1:" + port)).isEqualTo(2);
+        assertThat(err.toString()).contains("use the node's client port");
     }
 
     /** Runs an action when the import has read everything before this point of its input. */

@@ -198,7 +198,13 @@ public final class ClientLink implements Link {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            lost(ctx.channel(), explain(cause));
+            boolean isOtherProtocol = ctx.channel() != channel
+                    && (cause instanceof FrameException || cause.getCause() instanceof FrameException);
+            lost(
+                    ctx.channel(),
+                    isOtherProtocol
+                            ? "it responds in another protocol, such as HTTP; use the node's client port"
+                            : explain(cause));
         }
     }
 }

@@ -189,7 +189,7 @@ final class BatchWriter {
         return entries.stream().mapToLong(Entry::bytes).sum();
     }
 
-    static InvalidInputException rejected(Entry entry, TenureException reason) {
+    private static InvalidInputException rejected(Entry entry, TenureException reason) {
         return new InvalidInputException(entry.where() + ": the cluster rejects it: " + reason.getMessage(), reason);
     }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 
 /** Streams the object that {@code etcdctl get -w json} prints. etcdctl omits every field that is empty, zero or false. */
@@ -13,25 +15,50 @@ final class EtcdResponse {
     private static final List<String> KEY_FIELDS =
             List.of("key", "value", "lease", "create_revision", "mod_revision", "version");
 
+    /** Output with so many keys and no value is taken for that of {@code --keys-only}, without holding back more of it. */
+    private static final int HELD_KEYS_MAX = 10_000;
+
+    private final Deque<Entry> held = new ArrayDeque<>();
+    private final boolean allowsEmptyValues;
     private final JsonParser json;
     private final JsonFields fields;
     private final Skipped skipped;
     private boolean isInKeys;
+    private boolean isAtEnd;
     private boolean hasKeys;
     private boolean hasValues;
     private boolean countsKeys;
 
     /** The parser must be at the name of the first field. */
-    EtcdResponse(JsonParser json, Skipped skipped) throws IOException {
+    EtcdResponse(JsonParser json, Skipped skipped, boolean allowsEmptyValues) throws IOException {
+        this.allowsEmptyValues = allowsEmptyValues;
         this.json = json;
         this.skipped = skipped;
         fields = new JsonFields(json, FIELDS);
         read(fields.current());
     }
 
-    /** Returns the next key that has no lease, or null at the end of the object. */
+    /**
+     * Returns the next key that has no lease, or null at the end of the object. Output of {@code --keys-only} looks like keys with empty
+     * values and would erase the existing ones, so keys are held back until one has a value.
+     */
     Entry next() throws IOException {
-        while (true) {
+        while (!allowsEmptyValues && !hasValues && !isAtEnd && held.size() < HELD_KEYS_MAX) {
+            Entry entry = readNext();
+            if (entry != null) {
+                held.add(entry);
+            }
+        }
+        if (!hasValues && !held.isEmpty()) {
+            throw new InvalidInputException(
+                    held.element().where() + ": this output of etcdctl has keys but no values; run it"
+                            + " without --keys-only, or add --allow-empty-values to kv import if they really are empty");
+        }
+        return held.isEmpty() ? readNext() : held.remove();
+    }
+
+    private Entry readNext() throws IOException {
+        while (!isAtEnd) {
             while (isInKeys && json.nextToken() != JsonToken.END_ARRAY) {
                 Entry entry = readKey();
                 if (entry != null) {
@@ -45,15 +72,12 @@ final class EtcdResponse {
                     throw fields.invalid(
                             "this output of etcdctl counts keys but has none; run it without --count-only");
                 }
-                return null;
+                isAtEnd = true;
+            } else {
+                read(name);
             }
-            read(name);
         }
-    }
-
-    /** Whether it has keys but no values. Output of {@code --keys-only} cannot be distinguished from keys with empty values. */
-    boolean lacksValues() {
-        return hasKeys && !hasValues;
+        return null;
     }
 
     private void read(String name) throws IOException {

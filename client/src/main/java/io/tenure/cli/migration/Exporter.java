@@ -57,6 +57,11 @@ public final class Exporter {
         }
     }
 
+    /** Returns the number of keys that were written. */
+    public long exported() {
+        return exported;
+    }
+
     /** A scan does not report the remaining TTL, so keys that have one are read again, each together with its value. */
     private List<Entry> entries(Page page) {
         Iterator<StepResult> reads = read(page.entries().stream()

@@ -1,10 +1,7 @@
 package io.tenure.cli.migration;
 
-import io.tenure.client.Condition;
-import io.tenure.client.InvalidRequestException;
-import io.tenure.client.Step;
 import io.tenure.client.TenureClient;
-import io.tenure.client.Transaction;
+import io.tenure.client.TenureException;
 import java.io.IOException;
 
 /**
@@ -12,59 +9,28 @@ import java.io.IOException;
  * key, and {@link io.tenure.client.TenureException} if the cluster is unavailable. One thread uses it.
  */
 public final class Importer {
-    private final TenureClient client;
+    private final SizeLimits limits;
     private final BatchWriter writer;
     private long total = Progress.TOTAL_UNKNOWN;
 
     /** Prepares an import into the cluster of this client. */
-    public Importer(TenureClient client) {
-        this.client = client;
+    public Importer(TenureClient client, SizeLimits limits) {
+        this.limits = limits;
         writer = new BatchWriter(client);
     }
 
-    /** Reads the whole source, and checks that the cluster allows its longest key and its largest value. It writes nothing. */
+    /** Reads the whole source, and checks the sizes of its keys and values. It sends nothing to the cluster. */
     public void check(Source source, Progress progress) throws IOException {
-        Entry longestKey = null;
-        Entry largestValue = null;
         long keys = 0;
         for (Entry entry = source.next(); entry != null; entry = source.next()) {
-            if (longestKey == null || entry.key().size() > longestKey.key().size()) {
-                longestKey = entry;
-            }
-            if (largestValue == null
-                    || entry.value().size() > largestValue.value().size()) {
-                largestValue = entry;
-            }
+            limits.check(entry);
             progress.show("checked", ++keys, Progress.TOTAL_UNKNOWN);
         }
         total = keys;
-        if (keys > 0) {
-            checkLimits(largestValue);
-            checkLimits(longestKey);
-        }
     }
 
-    private void checkLimits(Entry entry) throws InvalidInputException {
-        byte[] key = entry.key().toByteArray();
-        InvalidRequestException rejection = dryRun(key, entry.step());
-        // A cluster that is held at format 1 rejects every transaction, whatever its size.
-        if (rejection != null && dryRun(key, Step.delete(key)) == null) {
-            throw BatchWriter.rejected(entry, rejection);
-        }
-    }
-
-    /** Has the cluster validate a step under conditions that contradict each other. Returns null if the step is valid. */
-    private InvalidRequestException dryRun(byte[] key, Step step) {
-        try {
-            client.execute(Transaction.when(Condition.present(key), Condition.absent(key))
-                    .then(step));
-            return null;
-        } catch (InvalidRequestException e) {
-            return e;
-        }
-    }
-
-    /** Writes all keys of the source. If the source fails, the keys that it has delivered are written first. */
+    /** Writes all keys of the source. If the source fails, the keys that it has delivered are written first, and a failure of
+     * that is {@linkplain Throwable#getSuppressed suppressed}. */
     public void copy(Source source, Progress progress) throws IOException {
         for (Entry entry = next(source); entry != null; entry = next(source)) {
             writer.add(entry);
@@ -75,9 +41,17 @@ public final class Importer {
 
     private Entry next(Source source) throws IOException {
         try {
-            return source.next();
+            Entry entry = source.next();
+            if (entry != null) {
+                limits.check(entry);
+            }
+            return entry;
         } catch (IOException e) {
-            writer.finish();
+            try {
+                writer.finish();
+            } catch (InvalidInputException | TenureException unwritten) {
+                e.addSuppressed(unwritten);
+            }
             throw e;
         }
     }

@@ -34,12 +34,18 @@ public final class JsonSource implements Source {
     /** Null outside the output of etcdctl. */
     private EtcdResponse etcd;
 
-    private boolean lacksValues;
+    private final boolean allowsEmptyValues;
     /** Where the object that is being read begins; 0 between objects. */
     private int objectLine;
 
     /** Reads from a stream, which the caller closes. */
     public JsonSource(InputStream in) throws IOException {
+        this(in, false);
+    }
+
+    /** With {@code allowsEmptyValues}, output of etcdctl is accepted even if it looks like that of {@code --keys-only}. */
+    public JsonSource(InputStream in, boolean allowsEmptyValues) throws IOException {
+        this.allowsEmptyValues = allowsEmptyValues;
         text = new UnicodeReader(in);
         json = PARSERS.createParser(text);
     }
@@ -69,11 +75,6 @@ public final class JsonSource implements Source {
         return skipped;
     }
 
-    /** Returns whether the input had output of etcdctl in which all values are empty, as they are with {@code --keys-only}. */
-    public boolean lacksValues() {
-        return lacksValues;
-    }
-
     private Entry read() throws IOException {
         while (true) {
             if (etcd != null) {
@@ -81,7 +82,6 @@ public final class JsonSource implements Source {
                 if (entry != null) {
                     return entry;
                 }
-                lacksValues |= etcd.lacksValues();
                 etcd = null;
             }
             objectLine = 0;
@@ -92,7 +92,7 @@ public final class JsonSource implements Source {
             if (json.nextToken() == JsonToken.END_OBJECT || !EtcdResponse.FIELDS.contains(json.currentName())) {
                 return readEntry();
             }
-            etcd = new EtcdResponse(json, skipped);
+            etcd = new EtcdResponse(json, skipped, allowsEmptyValues);
         }
     }
 

@@ -13,9 +13,13 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -28,6 +32,8 @@ public final class RedisSource implements Source, Closeable {
             Set.of("LOADING", "BUSY", "MASTERDOWN", "TRYAGAIN", "CLUSTERDOWN");
 
     private static final int INFO_BYTES_MAX = 64 << 10;
+
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d{1,9}):keys=(\\d{1,18})");
 
     private final RedisUrl url;
     private final Duration timeout;
@@ -45,6 +51,7 @@ public final class RedisSource implements Source, Closeable {
     private RedisReplies replies;
     private RedisScan scan;
     private boolean hasReplied;
+    private final SortedMap<Integer, Long> otherDatabases = new TreeMap<>();
 
     /** Prepares a connection on which connecting and each wait for data may take up to {@code timeout}. */
     public RedisSource(RedisUrl url, Duration timeout) {
@@ -75,9 +82,28 @@ public final class RedisSource implements Source, Closeable {
                 commands.send("SELECT", Integer.toString(url.database()));
                 replies.status();
             }
+            findOtherDatabases();
         } catch (IOException e) {
             throw explain(e);
         }
+    }
+
+    private void findOtherDatabases() throws IOException {
+        commands.send("INFO", "keyspace");
+        try {
+            DATABASE.matcher(replies.bulk(INFO_BYTES_MAX).toStringUtf8())
+                    .results()
+                    .forEach(
+                            found -> otherDatabases.put(Integer.valueOf(found.group(1)), Long.valueOf(found.group(2))));
+        } catch (ErrorReply notAllowed) {
+            return; // The copy needs no INFO, and its own commands report any other trouble.
+        }
+        otherDatabases.remove(url.database());
+    }
+
+    /** Returns the number of keys in each database that is not copied. It is empty if the user may not run INFO. */
+    public SortedMap<Integer, Long> otherDatabases() {
+        return Collections.unmodifiableSortedMap(otherDatabases);
     }
 
     private void connect() throws IOException {

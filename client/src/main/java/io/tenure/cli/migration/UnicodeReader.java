@@ -49,6 +49,10 @@ final class UnicodeReader extends Reader {
             throw new InvalidInputException(
                     "the input looks like an RDB file of Redis; load it into a Redis server and use --from-redis");
         }
+        if (startHex.equals("74656e75")) {
+            throw new InvalidInputException(
+                    "the input looks like a backup, which 'tenure restore' reads; 'kv import' reads the output of 'kv export'");
+        }
         if (startHex.matches("fffe0000|..000000")) {
             return Charset.forName("UTF-32LE");
         }

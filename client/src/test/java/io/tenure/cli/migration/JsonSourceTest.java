@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,6 @@ class JsonSourceTest {
     @ValueSource(strings = {"", "\n", "\uFEFF", "[]", ETCD_HEADER + "}"})
     void anEmptyInputHasNoKeys(String text) throws IOException {
         assertThat(read(text)).isEmpty();
-        assertThat(source.lacksValues()).isFalse();
     }
 
     @ParameterizedTest
@@ -154,9 +154,27 @@ class JsonSourceTest {
         assertThat(source.skipped().reasons())
                 .extracting(reason -> reason.name() + reason.keys() + reason.example())
                 .containsExactly("lease1'c'");
-        assertThat(source.lacksValues()).isFalse();
+    }
 
-        assertThat(read("{`count`:1,`kvs`:[{`key`:`YQ==`}]}")).containsExactly("a=/0");
-        assertThat(source.lacksValues()).isTrue();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30_000})
+    void keysOnlyOutputOfEtcdIsRefusedBeforeItsFirstKey(int keys) throws IOException {
+        String kvs = "{`kvs`:[" + String.join(",", Collections.nCopies(keys, "{`key`:`YQ==`}"));
+        byte[] input = bytes(kvs + "]}", UTF_8);
+        assertThatThrownBy(new JsonSource(new ByteArrayInputStream(input))::next)
+                .hasMessageContaining("--keys-only");
+        assertThat(new JsonSource(new ByteArrayInputStream(input), true).next().value())
+                .isEmpty();
+    }
+
+    @Test
+    void emptyValuesOfEtcdAreImportedInOrderIfAnotherKeyHasAValue() throws IOException {
+        assertThat(read("{`kvs`:[{`key`:`YQ==`},{`key`:`Yg==`,`value`:`MQ==`},{`key`:`Yw==`}]}"))
+                .containsExactly("a=/0", "b=1/0", "c=/0");
+    }
+
+    @Test
+    void aBackupIsRecognized() {
+        assertRefused(bytes("tenure-backup 1 production", UTF_8), "'tenure restore' reads");
     }
 }

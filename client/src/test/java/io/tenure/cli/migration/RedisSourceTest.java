@@ -31,12 +31,13 @@ class RedisSourceTest {
 
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
     private final Map<String, String> replies =
-            new HashMap<>(Map.of("HELLO 2", hello("standalone"), FIRST_SCAN, page("0")));
+            new HashMap<>(Map.of("HELLO 2", hello("standalone"), FIRST_SCAN, page("0"), "INFO keyspace", "-NOPERM"));
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final List<Socket> accepted = new CopyOnWriteArrayList<>();
     private Duration timeout = Duration.ofSeconds(30);
     private boolean allowsClusterNode;
     private Skipped skipped;
+    private Map<Integer, Long> otherDatabases;
 
     RedisSourceTest() throws IOException {}
 
@@ -94,6 +95,7 @@ class RedisSourceTest {
                 entries.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + "/" + entry.ttlMillis());
             }
             skipped = source.skipped();
+            otherDatabases = source.otherDatabases();
             return entries;
         }
     }
@@ -130,7 +132,16 @@ class RedisSourceTest {
     void theUserAndTheDatabaseComeFromTheUrl() throws IOException {
         replies.putAll(Map.of("AUTH a+n@n secret", "+OK", "SELECT 3", "+OK"));
         assertThat(copy("a+n%40n@", "/3", "secret")).isEmpty();
-        assertThat(received).startsWith("AUTH a+n@n secret", "HELLO 2", "SELECT 3", FIRST_SCAN);
+        assertThat(received).startsWith("AUTH a+n@n secret", "HELLO 2", "SELECT 3", "INFO keyspace", FIRST_SCAN);
+    }
+
+    @Test
+    void keysInOtherDatabasesAreCounted() throws IOException {
+        replies.put(
+                "INFO keyspace",
+                bulk("# Keyspace\r\ndb0:keys=1,expires=0,avg_ttl=0\r\ndb12:keys=5,expires=2,avg_ttl=9\r\n"));
+        copy();
+        assertThat(otherDatabases).isEqualTo(Map.of(12, 5L));
     }
 
     @Test

@@ -1,0 +1,31 @@
+package io.tenure.cli;
+
+import java.io.PrintWriter;
+
+/** While it is open, Ctrl-C or SIGTERM prints what the interrupted command has left undone. */
+final class InterruptNotice implements AutoCloseable {
+    private final PrintWriter err;
+    private final Thread hook;
+
+    InterruptNotice(PrintWriter err, String consequence) {
+        this.err = err;
+        hook = new Thread(() -> print(consequence), "kv-interrupted");
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    /** The terminal's last line has the progress and the echo of Ctrl-C. */
+    private void print(String consequence) {
+        err.println();
+        err.println("kv: interrupted; " + consequence);
+        err.flush();
+    }
+
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException alreadyExiting) {
+            err.flush();
+        }
+    }
+}

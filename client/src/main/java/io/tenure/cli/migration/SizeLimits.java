@@ -1,0 +1,61 @@
+package io.tenure.cli.migration;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.ClientOptions;
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.SetRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The largest key and value that a cluster accepts, in bytes. */
+public record SizeLimits(int keyBytesMax, int valueBytesMax) {
+    private static final Pattern KEY_LIMIT = Pattern.compile("a key of \\d+ bytes; at most (\\d{1,9}) ");
+
+    /**
+     * Asks the first node that responds. A trial transaction would start the format upgrade.
+     *
+     * @throws IOException if no node responds
+     */
+    public static SizeLimits of(ClientOptions cluster) throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (String address : cluster.addresses()) {
+            try (BlockingLink link = new BlockingLink(cluster.timeout())) {
+                HelloReply hello = link.connect(HostPort.parse(address));
+                return new SizeLimits(keyBytesMax(link, hello.getKeyBytesMax()), hello.getValueBytesMax());
+            } catch (IOException e) {
+                failures.add(address + ": " + e.getMessage());
+            }
+        }
+        throw new IOException("no node responded; " + String.join("; ", failures));
+    }
+
+    /**
+     * The handshake has the limit for reads. A lower one for writes shows only when a write is rejected. This write has no session, so
+     * no node can accept it.
+     */
+    private static int keyBytesMax(BlockingLink link, int readableBytesMax) throws IOException {
+        SetRequest.Builder write =
+                SetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k".repeat(readableBytesMax)));
+        Matcher limit = KEY_LIMIT.matcher(
+                link.call(ClientRequest.newBuilder().setSet(write)).getReason());
+        return limit.lookingAt() ? Integer.parseInt(limit.group(1)) : readableBytesMax;
+    }
+
+    void check(Entry entry) throws InvalidInputException {
+        check(entry, "key", entry.key().size(), keyBytesMax);
+        check(entry, "value", entry.value().size(), valueBytesMax);
+    }
+
+    private static void check(Entry entry, String part, int bytes, int bytesMax) throws InvalidInputException {
+        if (bytes > bytesMax) {
+            throw new InvalidInputException(entry.where() + ": the cluster rejects it: its " + part + " has " + bytes
+                    + " bytes, and the setting limits." + part + "BytesMax of the nodes allows " + bytesMax);
+        }
+    }
+}
