@@ -25,8 +25,10 @@ final class BackupCommand extends Subcommand {
     public Integer call() throws IOException {
         try (BackupOutput output = new BackupOutput(file)) {
             Backup.Taken taken;
-            try (Progress progress = Progress.onStandardError(kv.err())) {
-                taken = new Backup(kv.client(), output, progress).take();
+            InterruptNotice notice = new InterruptNotice(kv.err(), "no backup was saved");
+            try (notice;
+                    Progress progress = Progress.onStandardError(kv.err())) {
+                taken = new Backup(kv.client(), output, progress, Backup.STALL_MAX).take();
                 output.commit();
             } catch (IOException e) {
                 kv.printError("no backup was saved: " + e.getMessage());

@@ -18,6 +18,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private static final String END_OF_OPTIONS = "put -- before arguments that begin with a dash, as in: kv ";
 
+    /** Operators look for these next to backup. */
+    private static final List<String> NODE_COMMANDS = List.of("verify", "restore", "recover");
+
     private final Connection connection;
 
     ErrorHandler(Connection connection) {
@@ -28,8 +31,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
     public int handleExecutionException(Exception failure, CommandLine line, ParseResult parsed) throws Exception {
         String message = "kv: " + failure.getMessage();
         if (failure instanceof OutcomeUnknownException unknown) {
-            String advice =
-                    unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("");
+            String advice = unknown.isRequestIdForgotten()
+                    ? "; a retry cannot find out the outcome, so read the key to see whether the write was applied"
+                    : unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("");
             line.getErr().println(message + connection.origin() + advice);
             return Kv.UNKNOWN;
         }
@@ -82,6 +86,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         }
         if (!takesCommand) {
             return "unexpected argument '" + first + "'" + (takesText ? "; quote text that contains spaces" : "");
+        }
+        if (NODE_COMMANDS.contains(first)) {
+            return "'" + first + "' is a command of the node; run 'tenure " + first + "', as docs/backup.md describes";
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();

@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +98,10 @@ abstract class Call<T> {
                 return refusal(failed);
             }
             RequestId request = requestId(failed.writeId());
-            return new OutcomeUnknownException(failed.reason(), failed.node(), failed.term(), request, null);
+            boolean isForgotten =
+                    failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD;
+            return new OutcomeUnknownException(
+                    failed.reason(), failed.node(), failed.term(), request, null, isForgotten);
         }
 
         private RequestId requestId(WriteId id) {

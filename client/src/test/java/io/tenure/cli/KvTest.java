@@ -71,6 +71,14 @@ class KvTest {
     }
 
     @Test
+    void aRequestIdThatTheClusterHasForgottenIsNotOfferedForARetry() {
+        cluster.script = (node, request) ->
+                request.hasSet() ? ClientReply.newBuilder().setOutcome(Outcome.SESSION_EXPIRED) : null;
+        assertThat(kv("set", "a", "1", "--ask", "77.4.3")).isEqualTo(3);
+        assertThat(err.toString()).contains("read the key").doesNotContain("--ask");
+    }
+
+    @Test
     void setsAndGets() {
         assertThat(kv("set", "name3", "Aujla Singh")).isZero();
         assertThat(out).hasToString("OK\n");
@@ -389,6 +397,7 @@ class KvTest {
             delimiter = '|',
             value = {
                 "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, backup, export, import, health, status, members, slow, placement, transfer, shell, help",
+                "restore f|kv: 'restore' is a command of the node; run 'tenure restore', as docs/backup.md describes",
                 "put a 1|kv: unknown command 'put'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",

@@ -227,7 +227,13 @@ final class ReplicaStorage {
             wakeups.raft.wake();
         };
         return new BackupStage(
-                new BackupStage.Source(dependencies.disk(), path, store::appliedIndex, want, abandonedSnapshots::get),
+                new BackupStage.Source(
+                        dependencies.disk(),
+                        path,
+                        store::appliedIndex,
+                        want,
+                        abandonedSnapshots::get,
+                        snapshots::writtenBytes),
                 dependencies.clock(),
                 settings.snapshots().bytesPerSecondMax(),
                 backupReads,

@@ -17,6 +17,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,14 +26,20 @@ import java.util.List;
 
 /** Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the leader. */
 public final class Backup {
+    /** A node sorts its keys before it writes the first byte, and at the lowest rate limit it pauses for a minute between writes. */
+    public static final Duration STALL_MAX = Duration.ofMinutes(2);
+
     private final TenureClient client;
     private final BackupOutput output;
     private final Progress progress;
+    private final Duration stallMax;
 
     /** The node that served a backup, and what it contains. */
     public record Taken(String clusterId, int node, BackupOutput.Contents contents) {}
 
-    public Backup(TenureClient client, BackupOutput output, Progress progress) {
+    /** Prepares a backup that leaves a node whose snapshot has not grown for {@code stallMax}. */
+    public Backup(TenureClient client, BackupOutput output, Progress progress, Duration stallMax) {
+        this.stallMax = stallMax;
         this.client = client;
         this.output = output;
         this.progress = progress;
@@ -64,7 +71,12 @@ public final class Backup {
                 }
                 output.begin(new BackupHeader(status.cluster(), begin));
                 download(link, index);
-                return new Taken(status.cluster(), hello.getNodeId(), output.verify());
+                BackupOutput.Contents contents = output.verify();
+                if (contents.index() < index) {
+                    throw new IOException("its snapshot ends at index " + contents.index()
+                            + ", before the acknowledged write at index " + index);
+                }
+                return new Taken(status.cluster(), hello.getNodeId(), contents);
             } catch (IOException e) {
                 failures.add("the node at " + node.address() + ": " + e.getMessage());
             }
@@ -73,23 +85,40 @@ public final class Backup {
     }
 
     private void download(BlockingLink link, long leastIndex) throws IOException {
-        long behindUntilNanos = System.nanoTime() + client.options().timeout().toNanos();
-        BackupRequest.Builder request = BackupRequest.newBuilder().setLeastIndex(leastIndex);
+        BackupReply part = awaitFirstPart(link, leastIndex);
+        BackupRequest.Builder request = BackupRequest.newBuilder().setDownload(part.getDownload());
         while (true) {
-            BackupReply part = call(link, request);
-            if (part.getBehind() && System.nanoTime() - behindUntilNanos > 0) {
-                throw new IOException("it has not caught up with the leader");
-            }
             output.append(part.getData().asReadOnlyByteBuffer());
-            request.setDownload(part.getDownload())
-                    .setOffset(request.getOffset() + part.getData().size());
-            if (part.getDownload() == 0) {
-                progress.showBytes("waiting for a snapshot,", 0, 0);
-            } else if (request.getOffset() < part.getTotalBytes()) {
-                progress.showBytes("received", request.getOffset(), part.getTotalBytes());
-            } else {
+            request.setOffset(request.getOffset() + part.getData().size());
+            if (request.getOffset() >= part.getTotalBytes()) {
                 return;
             }
+            progress.showBytes("received", request.getOffset(), part.getTotalBytes());
+            part = call(link, request);
+        }
+    }
+
+    private BackupReply awaitFirstPart(BlockingLink link, long leastIndex) throws IOException {
+        long beginNanos = System.nanoTime();
+        long grownNanos = beginNanos;
+        long writtenBytes = 0;
+        while (true) {
+            BackupReply part = call(link, BackupRequest.newBuilder().setLeastIndex(leastIndex));
+            if (part.getDownload() != 0) {
+                return part;
+            }
+            long now = System.nanoTime();
+            if (part.getBehind()
+                    && now - beginNanos > client.options().timeout().toNanos()) {
+                throw new IOException("it has not caught up with the leader");
+            }
+            if (part.getTotalBytes() != writtenBytes) {
+                writtenBytes = part.getTotalBytes();
+                grownNanos = now;
+            } else if (now - grownNanos > stallMax.toNanos()) {
+                throw new IOException("its snapshot has not grown for " + stallMax.toSeconds() + " s; check its disk");
+            }
+            progress.showBytes("the node has written", writtenBytes, 0);
         }
     }
 

@@ -11,6 +11,10 @@ import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,16 @@ public final class BackupStage implements Stage {
 
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     static final int ABANDONED_MAX = 3;
+
+    /** A client asks for the next part at once, so one that is idle for this long has probably gone. Another one may take its slot. */
+    static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A client that waits for a snapshot gets its response this late, so that it does not ask too often. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final int POLLS_MAX = 64;
+
+    private record Poll(Response response, long dueNanos) {}
 
     /**
      * The replica's own snapshots.
@@ -45,9 +58,15 @@ public final class BackupStage implements Stage {
      * @param appliedIndex a snapshot can reach this far
      * @param want asks for a snapshot that includes an index
      * @param abandoned counts the snapshots that were not finished
+     * @param writtenBytes the size so far of the snapshot that is being written
      */
     public record Source(
-            Disk disk, String path, LongSupplier appliedIndex, LongConsumer want, LongSupplier abandoned) {}
+            Disk disk,
+            String path,
+            LongSupplier appliedIndex,
+            LongConsumer want,
+            LongSupplier abandoned,
+            LongSupplier writtenBytes) {}
 
     private static final class Download {
         private final DiskFile file;
@@ -64,6 +83,7 @@ public final class BackupStage implements Stage {
     private final Inbox<BackupRead> requests;
     private final Inbox<Response> responses;
     private final Map<Long, Download> downloads = new HashMap<>();
+    private final Deque<Poll> polls = new ArrayDeque<>();
     private long lastDownload;
     private long dueNanos;
     private long wantedIndex;
@@ -92,18 +112,28 @@ public final class BackupStage implements Stage {
                 end(id);
             }
         }
-        return now - dueNanos < 0 ? 0 : requests.drain(read -> responses.add(serve(read, now)), 1);
+        while (!polls.isEmpty() && now - polls.element().dueNanos() >= 0) {
+            responses.add(polls.remove().response());
+        }
+        return now - dueNanos < 0 ? 0 : requests.drain(read -> respond(serve(read, now), now), 1);
+    }
+
+    private void respond(Response response, long now) {
+        if (response instanceof Response.BackupPart part && part.download() == 0 && polls.size() < POLLS_MAX) {
+            polls.add(new Poll(response, now + POLL_NANOS));
+        } else {
+            responses.add(response);
+        }
     }
 
     private Response serve(BackupRead read, long now) {
-        dueNanos = now + POLL_NANOS;
         long id = read.download();
         try {
             if (id == 0) {
                 if (snapshotIndex() < Math.max(1, read.leastIndex())) {
                     return awaitSnapshot(read);
                 }
-                if (downloads.size() == DOWNLOADS_MAX) {
+                if (downloads.size() == DOWNLOADS_MAX && !endIdlest(now)) {
                     return new Response.Invalid(read.ticket(), DOWNLOADS_MAX + " other backups are in progress");
                 }
                 // If the file was replaced since its header was read, it is only newer.
@@ -116,6 +146,16 @@ public final class BackupStage implements Stage {
             LOGGER.warn("a backup failed, because {} cannot be read: {}", source.path(), e.getMessage());
             return new Response.Invalid(read.ticket(), "its snapshot cannot be read: " + e.getMessage());
         }
+    }
+
+    private boolean endIdlest(long now) {
+        long idlest = Collections.max(
+                downloads.keySet(), Comparator.comparingLong(id -> now - downloads.get(id).lastReadNanos));
+        if (now - downloads.get(idlest).lastReadNanos < REPLACEABLE_NANOS) {
+            return false;
+        }
+        end(idlest);
+        return true;
     }
 
     private long snapshotIndex() throws IOException {
@@ -141,7 +181,8 @@ public final class BackupStage implements Stage {
             }
             source.want().accept(index);
         }
-        return new Response.BackupPart(read.ticket(), 0, isBehind, 0, new byte[0]);
+        return new Response.BackupPart(
+                read.ticket(), 0, isBehind, source.writtenBytes().getAsLong(), new byte[0]);
     }
 
     private Response readPart(BackupRead read, long id, long now) throws IOException {
@@ -174,13 +215,13 @@ public final class BackupStage implements Stage {
 
     @Override
     public long wakeAtNanos() {
+        long wakeNanos = polls.isEmpty() ? NEVER : polls.element().dueNanos();
         if (!requests.isEmpty()) {
-            return dueNanos;
+            return Math.min(wakeNanos, dueNanos);
         }
         return downloads.values().stream()
                 .mapToLong(download -> download.lastReadNanos + IDLE_NANOS_MAX)
-                .min()
-                .orElse(NEVER);
+                .reduce(wakeNanos, Math::min);
     }
 
     @Override

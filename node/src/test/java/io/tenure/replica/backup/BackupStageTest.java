@@ -43,7 +43,7 @@ final class BackupStageTest {
     void createTheStage() {
         snapshot = directory.resolve("snapshot.txt");
         BackupStage.Source source =
-                new BackupStage.Source(disk, snapshot.toString(), () -> 20, wanted::add, () -> abandoned);
+                new BackupStage.Source(disk, snapshot.toString(), () -> 20, wanted::add, () -> abandoned, () -> 77);
         stage = new BackupStage(source, () -> nowNanos, BYTES_PER_SECOND, requests, responses);
         stage.onStart();
     }
@@ -96,6 +96,28 @@ final class BackupStageTest {
     }
 
     @Test
+    void anAbortedDownloadSoonGivesItsSlotToANewOne() throws IOException {
+        writeSnapshot(10);
+        long aborted = part(0, 10, 0).download();
+        IntStream.range(1, BackupStage.DOWNLOADS_MAX).forEach(other -> part(0, 10, 0));
+        nowNanos = BackupStage.REPLACEABLE_NANOS;
+        assertThat(part(0, 10, 0).download()).isNotZero();
+        assertThat(refusal(aborted, 10)).contains("idle for too long");
+    }
+
+    @Test
+    void aClientThatWaitsForASnapshotSeesItGrowAndDelaysNoDownload() throws IOException {
+        writeSnapshot(10);
+        assertThat(part(0, 11, 0).totalBytes()).isEqualTo(77);
+        long polledNanos = nowNanos;
+        assertThat(polledNanos).as("the client is paced").isPositive();
+        requests.add(new BackupRead(2, 0, 11, 0));
+        stage.doWork();
+        assertThat(part(0, 10, 0).download()).isNotZero();
+        assertThat(nowNanos).isEqualTo(polledNanos);
+    }
+
+    @Test
     void aNodeThatCannotWriteASnapshotSaysSo() {
         part(0, 10, 0);
         abandoned += BackupStage.ABANDONED_MAX;
@@ -123,10 +145,12 @@ final class BackupStageTest {
 
     private Response ask(BackupRead read) {
         requests.add(read);
-        nowNanos = Math.max(nowNanos, stage.wakeAtNanos());
-        stage.doWork();
         List<Response> taken = new ArrayList<>();
-        responses.drain(taken::add, 2);
+        for (int turn = 0; turn < 2 && taken.isEmpty(); turn++) {
+            nowNanos = Math.max(nowNanos, stage.wakeAtNanos());
+            stage.doWork();
+            responses.drain(taken::add, 2);
+        }
         assertThat(taken).hasSize(1);
         return taken.get(0);
     }

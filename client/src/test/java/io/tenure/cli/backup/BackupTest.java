@@ -1,0 +1,86 @@
+package io.tenure.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.tenure.cli.migration.Progress;
+import io.tenure.client.FakeCluster;
+import io.tenure.client.TenureClient;
+import io.tenure.protocol.proto.BackupReply;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScanReply;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code kv backup} does about a node that misbehaves. */
+@Timeout(60)
+final class BackupTest {
+    private static final long ACKNOWLEDGED = 10;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aSnapshotThatStopsGrowingEndsTheBackup() {
+        assertThatThrownBy(() -> take(poll -> BackupReply.newBuilder().setTotalBytes(100)))
+                .hasMessageContaining("its snapshot has not grown");
+    }
+
+    @Test
+    void aSnapshotThatGrowsMayTakeLonger() throws IOException {
+        long endNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+        Backup.Taken taken = take(poll -> System.nanoTime() - endNanos < 0
+                ? BackupReply.newBuilder().setTotalBytes(poll)
+                : snapshot(ACKNOWLEDGED));
+        assertThat(taken.contents().index()).isEqualTo(ACKNOWLEDGED);
+    }
+
+    @Test
+    void aSnapshotThatLacksAnAcknowledgedWriteIsRefused() {
+        assertThatThrownBy(() -> take(poll -> snapshot(ACKNOWLEDGED - 1)))
+                .hasMessageContaining("its snapshot ends at index 9");
+    }
+
+    private static BackupReply.Builder snapshot(long index) {
+        String lines = "tenure-snapshot 1\nlast " + index + " 1\n";
+        CRC32C checksum = new CRC32C();
+        checksum.update(lines.getBytes(StandardCharsets.US_ASCII));
+        ByteString file = ByteString.copyFromUtf8(
+                lines + "end 0 " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n");
+        return BackupReply.newBuilder()
+                .setDownload(1)
+                .setTotalBytes(file.size())
+                .setData(file);
+    }
+
+    private Backup.Taken take(IntFunction<BackupReply.Builder> replies) throws IOException {
+        AtomicInteger polls = new AtomicInteger();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TenureClient client = TenureClient.connect(cluster.addresses());
+                BackupOutput output =
+                        new BackupOutput(directory.resolve("backup").toString());
+                Progress progress = Progress.onStandardError(new PrintWriter(Writer.nullWriter()))) {
+            cluster.script = (node, request) -> {
+                ClientReply.Builder done = ClientReply.newBuilder().setOutcome(Outcome.DONE);
+                if (request.hasScan()) {
+                    return done.setIndex(ACKNOWLEDGED).setScan(ScanReply.getDefaultInstance());
+                }
+                return request.hasBackup() ? done.setBackup(replies.apply(polls.incrementAndGet())) : null;
+            };
+            return new Backup(client, output, progress, Duration.ofMillis(200)).take();
+        }
+    }
+}
