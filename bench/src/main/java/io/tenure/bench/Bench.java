@@ -8,6 +8,7 @@ import io.tenure.bench.fault.FuzzPortsCommand;
 import io.tenure.bench.fault.ScenariosCommand;
 import io.tenure.bench.fault.TransactionsCommand;
 import io.tenure.bench.load.LoadCommand;
+import io.tenure.bench.measure.BackupCommand;
 import io.tenure.bench.measure.BenchmarksCompareCommand;
 import io.tenure.bench.measure.BigDataCommand;
 import io.tenure.bench.measure.DeadFollowerCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
             TransactionsCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
+            BackupCommand.class,
             RangesCommand.class,
             DeadFollowerCommand.class,
             ScenariosCommand.class,
