@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Every relative link in a Markdown file leads to a file of the repository, and to a heading if it names one. */
@@ -26,6 +28,17 @@ final class LinksTest {
 
         assertThat(pages).contains("README.md", "docs/troubleshooting.md");
         assertThat(broken).as("broken links").isEmpty();
+    }
+
+    @Test
+    void everyPageThatAMessageNamesExists() {
+        Pattern page = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
+        List<String> links = ProductTexts.ALL.literals().stream()
+                .flatMap(text -> page.matcher(text.content()).results())
+                .map(MatchResult::group)
+                .toList();
+        assertThat(links).contains("docs/backup.md#restore-a-backup", "docs/backup.md#recover-from-a-survivor");
+        assertThat(links).allMatch(link -> resolves("README.md", link));
     }
 
     @Test

@@ -17,6 +17,7 @@ public record Readme(List<String> lines) {
     static final List<String> FILES = List.of(
             "README.md",
             "docs/README.md",
+            "docs/backup.md",
             "docs/coming-from-etcd-or-redis.md",
             "docs/configuration.md",
             "docs/deployment.md",

@@ -18,7 +18,11 @@ final class LeadershipLog {
             return;
         }
         if (raft.leader() == Raft.NO_LEADER) {
-            LOGGER.info("no leader is known; node {} was the leader in term {}", leader, term);
+            LOGGER.info(
+                    "no leader is known; node {} was the leader in term {}. If the majority is lost for good, see"
+                            + " docs/backup.md#recover-from-a-survivor",
+                    leader,
+                    term);
         } else {
             LOGGER.info(
                     "node {}{} is the leader in term {}",

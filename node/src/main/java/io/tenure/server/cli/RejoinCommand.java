@@ -68,7 +68,8 @@ public final class RejoinCommand implements Callable<Integer> {
                             settings.members().size() + " of them",
                             "a rejoin needs the other members to be a majority, so that"
                                     + " they can elect a leader to fetch the data from",
-                            MEMBERS_MIN + " members or more");
+                            MEMBERS_MIN
+                                    + " members or more; for a smaller cluster, see docs/backup.md#restore-a-backup");
         }
         String folder = settings.nodeFolder();
         new MembersFile(disk, folder, settings.nodeId())

@@ -11,7 +11,7 @@ public class StorageException extends RuntimeException {
     public static final String WAY_OUT =
             "To recover: restore an intact copy of the corrupt file. If there is none and all"
                     + " other members are healthy, run \"tenure rejoin --conf FILE\" and start the"
-                    + " node. It comes back empty, and votes only after it has caught up";
+                    + " node. It comes back empty, and votes only after it has caught up. If the majority is lost, see docs/backup.md";
 
     /** Advice for corruption of which no peer has an intact copy. */
     public static final String RESTORE = "To recover: restore a backup, as docs/backup.md#restore-a-backup describes";

@@ -260,7 +260,8 @@ public final class RepairStage implements Stage {
             throw new StorageException("Corrupt data: " + problems() + ". " + outlook.reason()
                     + ". Nothing was truncated. To recover: restore an intact copy of the corrupt file" + whereTo()
                     + copiesHere()
-                    + " (\"tenure rejoin\" does not help, because it fetches the entries from the same members.)");
+                    + " (\"tenure rejoin\" does not help, because it fetches the entries from the same members.) If there is"
+                    + " no intact copy, restore a backup, as docs/backup.md#restore-a-backup describes");
         }
     }
 

@@ -1,0 +1,116 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of docs/backup.md unchanged in a shell. Only the ports in its settings are replaced. */
+@Timeout(180)
+final class BackupPageTest {
+    private static final String START = "tenure --conf restored.yaml";
+    private static final String PROGRAMS = """
+            run() { exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"; }
+            kv() { run io.tenure.cli.Kv "$@" --timeout 60s; }
+            tenure() { run --add-exports java.base/jdk.internal.misc=ALL-UNNAMED io.tenure.server.cli.Main "$@"; }
+            """;
+
+    @TempDir
+    Path directory;
+
+    private String oldAddresses;
+
+    @Test
+    void aBackupIsTakenAndRestored() throws Exception {
+        try (ClusterWithPorts old = startOld(1)) {
+            old.client().set("greeting", "hello");
+            for (String command : blocks("Take a backup", "sh")) {
+                run(command);
+            }
+        }
+        createAndCheckNewCluster("Restore a backup");
+    }
+
+    @Test
+    void aClusterIsRecoveredFromASurvivor() throws Exception {
+        try (ClusterWithPorts old = startOld(3)) {
+            old.client().set("greeting", "hello");
+            ClusterWithPorts.await(
+                    "the write on node 0", () -> old.log(0).toString().contains("greeting"));
+        }
+        createAndCheckNewCluster("Recover from a survivor");
+    }
+
+    private ClusterWithPorts startOld(int nodes) throws IOException {
+        ClusterWithPorts old = new ClusterWithPorts(directory.resolve("data"), nodes, "");
+        oldAddresses = String.join(",", old.client().options().addresses());
+        return old;
+    }
+
+    private void createAndCheckNewCluster(String section) throws Exception {
+        List<Integer> ports = FreePorts.find(4);
+        List<String> shownPorts = List.of("7200", "7100", "7260", "7280");
+        String settings = Pattern.compile("\\b7\\d{3}\\b")
+                .matcher(blocks("Restore a backup", "yaml").get(0))
+                .replaceAll(
+                        shown -> ports.get(shownPorts.indexOf(shown.group())).toString());
+        Files.writeString(directory.resolve("restored.yaml"), settings);
+        List<String> commands = blocks(section, "sh");
+        assertThat(commands).endsWith(START);
+        for (String command : commands.subList(0, commands.size() - 1)) {
+            run(command);
+        }
+        Process node = start(START);
+        try (TenureClient client = TenureClient.connect(
+                ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Duration.ofSeconds(60)))) {
+            assertThat(client.get("greeting")).contains("hello");
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+
+    private static List<String> blocks(String section, String language) {
+        String text = Repository.read("docs/backup.md")
+                .split("\n## " + section + "\n", -1)[1]
+                .split("\n## ", -1)[0];
+        return Pattern.compile("(?ms)^ *```" + language + "\n(.*?)\n *```$")
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1).stripIndent())
+                .toList();
+    }
+
+    private void run(String command) throws Exception {
+        Process process = start(command);
+        try {
+            assertThat(process.waitFor())
+                    .as("%s%n%s", command, Files.readString(directory.resolve("output")))
+                    .isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private Process start(String command) throws IOException {
+        assertThat(command).as("the shell ends with its first command").hasLineCount(1);
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", PROGRAMS + command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile());
+        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        shell.environment().put("TENURE_CLUSTER", oldAddresses);
+        return shell.start();
+    }
+}
