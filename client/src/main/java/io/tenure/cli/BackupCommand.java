@@ -3,6 +3,7 @@ package io.tenure.cli;
 import io.tenure.cli.backup.Backup;
 import io.tenure.cli.backup.BackupOutput;
 import io.tenure.cli.migration.Progress;
+import io.tenure.cli.terminal.InterruptNotice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import picocli.CommandLine.Command;

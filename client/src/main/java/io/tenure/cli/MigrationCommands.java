@@ -10,6 +10,7 @@ import io.tenure.cli.migration.RedisUrl;
 import io.tenure.cli.migration.SizeLimits;
 import io.tenure.cli.migration.Skipped;
 import io.tenure.cli.migration.Source;
+import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;

@@ -1,13 +1,13 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import java.io.PrintWriter;
 
 /** While it is open, Ctrl-C or SIGTERM prints what the interrupted command has left undone. */
-final class InterruptNotice implements AutoCloseable {
+public final class InterruptNotice implements AutoCloseable {
     private final PrintWriter err;
     private final Thread hook;
 
-    InterruptNotice(PrintWriter err, String consequence) {
+    public InterruptNotice(PrintWriter err, String consequence) {
         this.err = err;
         hook = new Thread(() -> print(consequence), "kv-interrupted");
         Runtime.getRuntime().addShutdownHook(hook);
