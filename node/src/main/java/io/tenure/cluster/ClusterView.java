@@ -1,11 +1,66 @@
 package io.tenure.cluster;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Member;
+import io.tenure.raft.MemberView;
+import java.util.Collections;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/**
- * The cluster as this node describes it to clients.
- *
- * @param clientAddresses the advertised client addresses of all members, including this node
- */
-public record ClusterView(String clusterId, int nodeId, SortedMap<Integer, HostPort> clientAddresses) {}
+/** The cluster as this node describes it to clients. It follows the members that the core publishes. Any thread may read it. */
+public final class ClusterView {
+    private record Addresses(Configuration of, SortedMap<Integer, HostPort> byId) {}
+
+    private final String clusterId;
+    private final int nodeId;
+    private final Supplier<MemberView> members;
+    private volatile Addresses addresses = new Addresses(null, null);
+
+    public ClusterView(String clusterId, int nodeId, Supplier<MemberView> members) {
+        this.clusterId = clusterId;
+        this.nodeId = nodeId;
+        this.members = members;
+    }
+
+    /** A view of voters that never change, with these client addresses. */
+    public ClusterView(String clusterId, int nodeId, SortedMap<Integer, HostPort> clientAddresses) {
+        this(clusterId, nodeId, fixed(clientAddresses));
+    }
+
+    private static Supplier<MemberView> fixed(SortedMap<Integer, HostPort> clientAddresses) {
+        MemberView view = MemberView.of(Configuration.founding(clientAddresses.entrySet().stream()
+                .map(each -> new Member(
+                        each.getKey(), Member.Role.VOTER, "", each.getValue().toString(), "", 0, 0, false))
+                .toList()));
+        return () -> view;
+    }
+
+    public String clusterId() {
+        return clusterId;
+    }
+
+    public int nodeId() {
+        return nodeId;
+    }
+
+    public MemberView members() {
+        return members.get();
+    }
+
+    /** The advertised client addresses of voters and learners. The instance changes only when the configuration does. */
+    public SortedMap<Integer, HostPort> clientAddresses() {
+        Configuration current = members().current();
+        Addresses last = addresses;
+        if (!current.equals(last.of)) {
+            SortedMap<Integer, HostPort> byId = new TreeMap<>();
+            current.members().stream()
+                    .filter(member -> !member.clientAddress().isEmpty())
+                    .forEach(member -> byId.put(member.id(), HostPort.parse(member.clientAddress())));
+            last = new Addresses(current, Collections.unmodifiableSortedMap(byId));
+            addresses = last;
+        }
+        return last.byId;
+    }
+}

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -143,6 +144,19 @@ public final class KnownPeers {
     private static boolean isOlder(KnownPeer peer, KnownPeer before) {
         int order = Long.compareUnsigned(peer.bootCount(), before.bootCount());
         return order < 0 || (order == 0 && peer.bootId() != 0 && peer.bootId() != before.bootId());
+    }
+
+    /** Whether the peer had this data directory when it last connected, or has never connected. */
+    boolean mayBe(int peer, long incarnation) {
+        return !known.containsKey(peer) || known.get(peer).incarnation() == incarnation;
+    }
+
+    /** Forgets removed members, so that the files that list peers do not grow for ever. */
+    void forget(IntPredicate isRemoved) {
+        formats.forget(isRemoved);
+        if (known.keySet().removeIf(isRemoved::test)) {
+            changed.accept(List.copyOf(known.values()));
+        }
     }
 
     /** Is told of every peer that is shut out. */

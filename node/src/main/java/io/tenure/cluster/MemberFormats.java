@@ -3,6 +3,7 @@ package io.tenure.cluster;
 import io.tenure.stage.Wakeable;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** The highest storage format that each member allows. The network thread updates it; any thread may read it. */
 public final class MemberFormats {
@@ -33,6 +34,16 @@ public final class MemberFormats {
     public void onHandshake(int peer, int told) {
         Map<Integer, Integer> next = new TreeMap<>(ofPeers);
         next.put(peer, Math.max(1, told));
+        replace(next);
+    }
+
+    void forget(IntPredicate isRemoved) {
+        Map<Integer, Integer> next = new TreeMap<>(ofPeers);
+        next.keySet().removeIf(isRemoved::test);
+        replace(next);
+    }
+
+    private void replace(Map<Integer, Integer> next) {
         if (!next.equals(ofPeers)) {
             ofPeers = next;
             changed.wake();

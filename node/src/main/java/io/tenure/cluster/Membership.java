@@ -1,30 +1,179 @@
 package io.tenure.cluster;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.raft.Configuration;
+import io.tenure.raft.EntryId;
+import io.tenure.raft.Member;
+import io.tenure.raft.MemberView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * This node and its peers.
- *
- * @param peerAddresses the addresses of the peers; this node's own entry is not used
- * @param known shared by the peer server and the outgoing connections
- * @param members the IDs of all members, including this node, in ascending order
- * @param listedIn the file that lists the members, for error messages
+ * Decides which nodes this node connects to and admits, by the {@link MemberView} that the core has published. The peer server and the
+ * outgoing connections share it. Confined to the network thread.
  */
-public record Membership(
-        NodeIdentity self,
-        SortedMap<Integer, HostPort> peerAddresses,
-        KnownPeers known,
-        List<Integer> members,
-        String listedIn) {
-    /** Why a peer that states these members can't be spoken with, or null. Who states none is of an older release. */
-    public String objectionTo(int peer, List<Integer> stated) {
-        if (stated.isEmpty() || stated.equals(members)) {
+public final class Membership {
+    private final NodeIdentity self;
+    private final SortedMap<Integer, HostPort> listedAddresses;
+    private final KnownPeers known;
+    private final String listedIn;
+    private final List<Runnable> listeners = new ArrayList<>();
+
+    /** Nodes that were admitted because they know a newer configuration, which this node may need from them. */
+    private final SortedMap<Integer, HostPort> strangers = new TreeMap<>();
+
+    private MemberView view;
+
+    /**
+     * Begins with the members of the settings, until {@link #follow} is called.
+     *
+     * @param listedAddresses the peer addresses in the settings, including this node's own
+     * @param members the IDs in the settings
+     * @param listedIn the settings file, for error messages
+     */
+    public Membership(
+            NodeIdentity self,
+            SortedMap<Integer, HostPort> listedAddresses,
+            KnownPeers known,
+            List<Integer> members,
+            String listedIn) {
+        this.self = self;
+        this.listedAddresses = listedAddresses;
+        this.known = known;
+        this.listedIn = listedIn;
+        view = MemberView.of(Configuration.ofVoters(members));
+    }
+
+    public NodeIdentity self() {
+        return self;
+    }
+
+    public KnownPeers known() {
+        return known;
+    }
+
+    public MemberView view() {
+        return view;
+    }
+
+    /** {@code listener} runs whenever {@link #peers} or {@link #isRemoved} may have changed. */
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    public void follow(MemberView next) {
+        view = next;
+        strangers.keySet().removeIf(id -> next.contacts().containsKey(id) || isRemoved(id));
+        known.forget(this::isRemoved);
+        listeners.forEach(Runnable::run);
+    }
+
+    /** The nodes to keep a connection to. A removed node has none. */
+    public SortedSet<Integer> peers() {
+        SortedSet<Integer> peers = new TreeSet<>(view.contacts().keySet());
+        peers.addAll(strangers.keySet());
+        peers.removeIf(
+                id -> view.isRemoved() || id == self.nodeId() || addressesOf(id).isEmpty());
+        return peers;
+    }
+
+    /** The addresses to try in turn. The settings come first, so that all addresses of a cluster can change at once. */
+    public List<HostPort> addressesOf(int peer) {
+        Member member = view.contacts().get(peer);
+        HostPort inLog = member == null || member.peerAddress().isEmpty() ? null : HostPort.parse(member.peerAddress());
+        return Stream.of(listedAddresses.get(peer), inLog, strangers.get(peer))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    /** Whether a committed configuration has removed the node. */
+    public boolean isRemoved(int node) {
+        return view.committed().hasRemoved(node);
+    }
+
+    /** Completes a handshake with what this node knows of the members. */
+    public Hello.Builder addTo(Hello.Builder hello) {
+        Configuration current = view.current();
+        hello.addAllMembers(current.founders()).setClusterUid(view.committed().clusterUid());
+        if (!current.isFounding()) {
+            hello.setConfigurationIndex(current.position().index())
+                    .setConfigurationTerm(current.position().term());
+            addressesOf(self.nodeId()).stream().findFirst().ifPresent(own -> hello.setPeerAddress(own.toString()));
+        }
+        return hello;
+    }
+
+    /** Like {@link #addTo(Hello.Builder)}. */
+    public HelloReply.Builder addTo(HelloReply.Builder reply) {
+        return reply.addAllMembers(view.current().founders())
+                .setClusterUid(view.committed().clusterUid())
+                .setConfigurationIndex(view.current().position().index());
+    }
+
+    /** Why a peer with this cluster UID belongs to another cluster, or null. */
+    public String objectionToUid(int peer, long uid) {
+        long own = view.committed().clusterUid();
+        return uid == own || uid == Configuration.NO_UID || own == Configuration.NO_UID
+                ? null
+                : "node " + peer + " and node " + self.nodeId()
+                        + " belong to different clusters with the same clusterId (UIDs " + Long.toHexString(uid)
+                        + " and " + Long.toHexString(own) + "); check the addresses";
+    }
+
+    /**
+     * Why a peer that states these founding members must be refused, or null. An older release states none. The lists matter only while
+     * one of the two nodes could still be elected by its list.
+     */
+    public String objectionToFounders(int peer, List<Integer> stated, boolean hasChanged, boolean isRejoining) {
+        List<Integer> founders = view.current().founders();
+        boolean ownHasChanged = !view.current().isFounding();
+        boolean isMoot = (hasChanged && (ownHasChanged || self.rejoining())) || (ownHasChanged && isRejoining);
+        if (isMoot || stated.isEmpty() || stated.equals(founders)) {
             return null;
         }
         return "node " + peer + " has members " + stated + " in its settings, but node " + self.nodeId() + " has "
-                + members + " in " + listedIn + ". Two different lists could elect two leaders. To recover: give"
-                + " all nodes the list that the cluster was created with";
+                + founders + " in " + listedIn + ". Two different lists could elect two leaders. To recover: give"
+                + " all nodes the list that the cluster was created with, and add nodes with \"tenure join\"";
+    }
+
+    /** Why the sender is not a peer, or null. */
+    public String objectionToStranger(Hello hello) {
+        int from = hello.getNodeId();
+        if (view.contacts().containsKey(from) || strangers.containsKey(from)) {
+            return null;
+        }
+        EntryId stated = new EntryId(hello.getConfigurationIndex(), hello.getConfigurationTerm());
+        boolean isNewer = stated.index() > 0 && !view.current().position().isAtLeastAsUpToDateAs(stated);
+        boolean isValid =
+                from >= 0 && from <= Configuration.NODE_ID_MAX && RedisAddresses.parse(hello.getPeerAddress()) != null;
+        return isNewer && isValid && strangers.size() < Configuration.MEMBERS_MAX
+                ? null
+                : "node " + from + " is not a member; members are "
+                        + view.current().ids();
+    }
+
+    /** The sender was admitted. If it is a stranger, this node connects to it too, because replies use another connection. */
+    public void onAdmitted(Hello hello) {
+        int from = hello.getNodeId();
+        HostPort address = RedisAddresses.parse(hello.getPeerAddress());
+        if (address != null && !view.contacts().containsKey(from) && !address.equals(strangers.put(from, address))) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Whether a refusal proves that this node was removed. That is final, so a node of a namesake cluster must not be believed. */
+    public boolean provesRemoval(HelloReply refusal) {
+        boolean isOwnCluster = refusal.getClusterUid() == view.committed().clusterUid()
+                || (view.committed().isFounding() && known.mayBe(refusal.getNodeId(), refusal.getIncarnation()));
+        return refusal.getRemoved() && refusal.getClusterId().equals(self.clusterId()) && isOwnCluster;
     }
 }

@@ -2,8 +2,9 @@ package io.tenure.cluster;
 
 import io.tenure.raft.PeerMessage;
 import io.tenure.stage.Wakeable;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
@@ -16,21 +17,28 @@ public final class PeerInbox {
         void receive(int from, PeerMessage message);
     }
 
-    private final int[] peers;
-    private final List<ManyToOneConcurrentArrayQueue<PeerMessage>> rings;
+    private record Ring(int peer, ManyToOneConcurrentArrayQueue<PeerMessage> messages) {}
+
+    private final int countOfEachMax;
     private final Wakeable consumer;
 
-    /** Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. Each offer wakes the consumer. */
+    /** The array is replaced, never changed. */
+    private volatile Ring[] rings = {};
+
+    /**
+     * Gives each peer {@code countOfEachMax} slots, rounded up to a power of two. A peer that is not among {@code peers} gets them with
+     * its first message. Each offer wakes the consumer.
+     */
     public PeerInbox(List<Integer> peers, int countOfEachMax, Wakeable consumer) {
-        this.peers = peers.stream().mapToInt(Integer::intValue).toArray();
-        this.rings = new ArrayList<>(peers.size());
-        peers.forEach(peer -> rings.add(new ManyToOneConcurrentArrayQueue<>(countOfEachMax)));
+        this.countOfEachMax = countOfEachMax;
         this.consumer = consumer;
+        peers.forEach(this::add);
     }
 
     /** Puts it in and wakes the consumer; false if the ring of who sent it is full. */
     public boolean offer(int from, PeerMessage message) {
-        if (!ringOf(from).offer(message)) {
+        Ring ring = ringOf(from);
+        if (!(ring == null ? add(from) : ring).messages.offer(message)) {
             return false;
         }
         consumer.wake();
@@ -42,32 +50,45 @@ public final class PeerInbox {
         boolean found = true;
         for (int round = 0; found && round < countOfEachMax; round++) {
             found = false;
-            for (int place = 0; place < peers.length; place++) {
-                PeerMessage message = rings.get(place).poll();
+            for (Ring ring : rings) {
+                PeerMessage message = ring.messages.poll();
                 if (message != null) {
                     found = true;
-                    receiver.receive(peers[place], message);
+                    receiver.receive(ring.peer, message);
                 }
             }
         }
     }
 
     public boolean isEmpty() {
-        for (int place = 0; place < peers.length; place++) {
-            if (!rings.get(place).isEmpty()) {
+        for (Ring ring : rings) {
+            if (!ring.messages.isEmpty()) {
                 return false;
             }
         }
         return true;
     }
 
-    /** There are few: to look at each is quicker than a table. */
-    private ManyToOneConcurrentArrayQueue<PeerMessage> ringOf(int peer) {
-        for (int place = 0; place < peers.length; place++) {
-            if (peers[place] == peer) {
-                return rings.get(place);
+    /** Drops the queues of removed members, with their messages. */
+    public synchronized void forget(IntPredicate isRemoved) {
+        rings = Stream.of(rings).filter(ring -> !isRemoved.test(ring.peer)).toArray(Ring[]::new);
+    }
+
+    private synchronized Ring add(int peer) {
+        if (ringOf(peer) == null) {
+            Ring added = new Ring(peer, new ManyToOneConcurrentArrayQueue<>(countOfEachMax));
+            rings = Stream.concat(Stream.of(rings), Stream.of(added)).toArray(Ring[]::new);
+        }
+        return ringOf(peer);
+    }
+
+    /** There are few: to look at each is quicker than a table. Null if the peer has none. */
+    private Ring ringOf(int peer) {
+        for (Ring ring : rings) {
+            if (ring.peer == peer) {
+                return ring;
             }
         }
-        throw new IllegalArgumentException("node " + peer + " is not a peer");
+        return null;
     }
 }

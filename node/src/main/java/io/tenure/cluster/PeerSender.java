@@ -1,5 +1,6 @@
 package io.tenure.cluster;
 
+import io.tenure.raft.MemberView;
 import io.tenure.raft.PeerMessage;
 
 /** Sends messages to peers. Confined to the Raft agent's thread, except for {@link #refusal}. */
@@ -16,6 +17,9 @@ public interface PeerSender {
 
     /** Lets go what was handed over since the last call: one flush a turn and peer. */
     void flush();
+
+    /** Connects to the members that are new in this view, and disconnects from those that are gone. A sender without connections ignores it. */
+    default void follow(MemberView members) {}
 
     /** Why a peer does not let this node in, for who operates it; empty if all do that can be reached. Any thread. */
     default String refusal() {

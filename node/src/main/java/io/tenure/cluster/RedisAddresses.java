@@ -18,7 +18,8 @@ public record RedisAddresses(HostPort plain, HostPort cluster) {
         return new RedisAddresses(parse(reply.getRedisAddress()), parse(reply.getRedisClusterAddress()));
     }
 
-    private static HostPort parse(String told) {
+    /** Null unless it is a valid address. */
+    static HostPort parse(String told) {
         try {
             return ADDRESS.matcher(told).matches() ? HostPort.parse(told) : null;
         } catch (IllegalArgumentException e) {

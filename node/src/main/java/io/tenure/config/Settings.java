@@ -1,6 +1,7 @@
 package io.tenure.config;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.lease.ClockDrift;
 import io.tenure.storage.entry.Format;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  *
  * @param source the file and its line numbers, for later errors such as a port that is in use
  * @param clusterId the cluster's name; nodes and clients of another cluster are refused
- * @param members all nodes of the cluster, including this one, ordered by ID
+ * @param members the founding members, ordered by ID. Once the log has changed the members, this is only a list of addresses to try
+ *     first. It always includes this node.
  * @param bindAddress the host to bind the peer and client ports to, or null to bind each as advertised
  * @param dataDir the parent of the nodes' data directories
  * @param profile supplies the timing that the file does not set
@@ -59,6 +61,19 @@ public record Settings(
      * @param priority among the members that could lead, one with the highest priority is preferred
      */
     public record Member(int id, HostPort peer, HostPort client, String region, int priority) {
+        /** The same member as a configuration lists it. */
+        public io.tenure.raft.Member asVoter() {
+            return new io.tenure.raft.Member(
+                    id,
+                    io.tenure.raft.Member.Role.VOTER,
+                    peer.toString(),
+                    client.toString(),
+                    region == null ? "" : region,
+                    priority,
+                    0,
+                    false);
+        }
+
         private String summary() {
             String place = region == null ? "" : " (" + region + ")";
             return "  node " + id + place + ": peers " + peer + ", clients " + client
@@ -212,11 +227,23 @@ public record Settings(
         return source.refuse(key, address.toString(), reason, "an address of this machine and a free port");
     }
 
-    /** What the core needs to know of all this. */
+    /** The founding configuration of these nodes, with the addresses of those that the settings list. */
+    public Configuration founding(List<Integer> founders) {
+        return Configuration.founding(founders.stream()
+                .map(id -> memberIds().contains(id) ? member(id).asVoter() : io.tenure.raft.Member.founder(id))
+                .toList());
+    }
+
+    /** The parameters of the core, if the listed members are the founding ones. */
     public Parameters toParameters() {
+        return toParameters(founding(memberIds()));
+    }
+
+    /** What the core needs to know of all this. */
+    public Parameters toParameters(Configuration founding) {
         return new Parameters(
                 nodeId,
-                members.stream().map(Member::id).toList(),
+                founding,
                 new io.tenure.raft.Timing(
                         TimeUnit.MILLISECONDS.toNanos(timing.heartbeatMillis),
                         timing.leaseMillis,

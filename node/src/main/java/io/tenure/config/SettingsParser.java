@@ -7,6 +7,7 @@ import io.tenure.config.Settings.Profile;
 import io.tenure.config.Settings.Threading;
 import io.tenure.config.Settings.Timing;
 import io.tenure.protocol.HostPort;
+import io.tenure.raft.Configuration;
 import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,9 +18,6 @@ import java.util.regex.Pattern;
 
 /** Parses text into {@link Settings}. It checks types and ranges first, then the rules between settings. */
 final class SettingsParser {
-    private static final int NODE_ID_MAX = 9999;
-    private static final int MEMBERS_MAX = 31;
-
     /** Covers the 8.33 % by which chrony may correct a clock by default, and the monotonic clock with it. */
     private static final double CLOCK_DRIFT_MAX = 0.1;
 
@@ -33,7 +31,7 @@ final class SettingsParser {
     }
 
     Settings settings() {
-        int nodeId = top.whole("nodeId", 0, NODE_ID_MAX);
+        int nodeId = top.whole("nodeId", 0, Configuration.NODE_ID_MAX);
         String clusterId =
                 top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
         List<Member> members = members(nodeId);
@@ -73,9 +71,9 @@ final class SettingsParser {
         List<Member> members = new ArrayList<>();
         Map<Integer, String> ids = new HashMap<>();
         Map<HostPort, String> addresses = new HashMap<>();
-        for (SettingsSection item : top.list("members", MEMBERS_MAX, SettingsKeys.MEMBER)) {
+        for (SettingsSection item : top.list("members", Configuration.MEMBERS_MAX, SettingsKeys.MEMBER)) {
             Member member = new Member(
-                    item.whole("id", 0, NODE_ID_MAX),
+                    item.whole("id", 0, Configuration.NODE_ID_MAX),
                     item.address("peer"),
                     item.address("client"),
                     item.matching("region", false, SettingsPlacement.REGION, SettingsPlacement.REGION_ALLOWED),

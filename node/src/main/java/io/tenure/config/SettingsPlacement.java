@@ -1,6 +1,7 @@
 package io.tenure.config;
 
 import io.tenure.config.Settings.Member;
+import io.tenure.storage.entry.ConfigurationText;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -12,9 +13,9 @@ import java.util.regex.Pattern;
  * @param byLatency whether, among members of equal rank, leadership moves to one with clearly lower client latency
  */
 public record SettingsPlacement(String preferredRegion, int settleMillis, boolean byLatency) {
-    static final Pattern REGION = Pattern.compile("[A-Za-z0-9._][A-Za-z0-9._-]{0,63}");
+    static final Pattern REGION = ConfigurationText.REGION;
     static final String REGION_ALLOWED = "1..64 letters, digits, dots, dashes, underscores";
-    static final int PRIORITY_MAX = 100;
+    static final int PRIORITY_MAX = ConfigurationText.PRIORITY_MAX;
 
     private static final int SETTLE_MILLIS = 10_000;
     private static final int SETTLE_MILLIS_MAX = 3_600_000;
@@ -45,13 +46,17 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
     }
 
     /** How much this member is wanted as leader: the more, the larger. */
-    public int rank(Member member) {
-        boolean preferred = preferredRegion != null && preferredRegion.equals(member.region());
-        return member.priority() + (preferred ? PRIORITY_MAX + 1 : 0);
+    public int rank(String region, int priority) {
+        boolean preferred = preferredRegion != null && preferredRegion.equals(region);
+        return priority + (preferred ? PRIORITY_MAX + 1 : 0);
     }
 
     String summary(List<Member> members) {
-        boolean ranked = members.stream().mapToInt(this::rank).distinct().count() > 1;
+        boolean ranked = members.stream()
+                        .mapToInt(member -> rank(member.region(), member.priority()))
+                        .distinct()
+                        .count()
+                > 1;
         String wanted = preferredRegion != null ? "in " + preferredRegion : "of the highest priority";
         if (!ranked && !byLatency) {
             return "leadership is not moved automatically";

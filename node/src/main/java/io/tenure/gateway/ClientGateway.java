@@ -6,6 +6,7 @@ import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
+import io.tenure.model.MembersCall;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.model.WritesDone;
@@ -17,6 +18,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StatusRequest;
@@ -138,8 +140,8 @@ public final class ClientGateway implements Stage {
         this.tickets = new Tickets(limits.ticketsMax());
         this.onTimes = tickets::setTimes;
         this.watches = new Watches(queues.history(), replica.store(), clock, this::isCurrent);
-        this.recorder = new FlightRecorder(cluster.clientAddresses().keySet());
-        this.origins = new ClientOrigins(cluster.clientAddresses().keySet());
+        this.recorder = new FlightRecorder();
+        this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
     }
 
     /** A client connected; what it asks comes with the handle returned. */
@@ -170,6 +172,10 @@ public final class ClientGateway implements Stage {
                 || refuse(client, id, admit(client.caller, visitor -> visitor.visit(request)))) {
             return;
         }
+        if (responses.isRemoved() && !request.hasStatus()) {
+            respond(client, responses.removed(id));
+            return;
+        }
         switch (request.getOperationCase()) {
             case GET -> onGet(client, id, request.getGet(), requests.keyRead());
             case GET_MANY -> onGetMany(client, request);
@@ -179,6 +185,7 @@ public final class ClientGateway implements Stage {
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case BACKUP -> onBackup(client, id, request.getBackup());
+            case MEMBERS -> onMembers(client, id, request.getMembers());
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
         }
@@ -259,6 +266,7 @@ public final class ClientGateway implements Stage {
      */
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
         if (key.length > Limits.KEY_BYTES_MAX
+                || (ageMillisMax > 0 && responses.isRemoved())
                 || admit(caller, visitor -> visitor.reads(ByteString.copyFrom(key))) != null) {
             return false;
         }
@@ -475,6 +483,13 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    private void onMembers(Client client, long id, MembersRequest request) {
+        long ticket = take(client, id, Tickets.Kind.MEMBERS);
+        if (ticket != Tickets.NONE) {
+            handOver(client, id, ticket, queues.members().offer(new MembersCall(ticket, request)));
+        }
+    }
+
     private boolean leads() {
         return responses.status().role() == Role.LEADER;
     }
@@ -592,6 +607,8 @@ public final class ClientGateway implements Stage {
             send(page.ticket(), slot -> responses.page(tickets.requestId(slot), tickets.kind(slot), page));
         } else if (answer instanceof Response.BackupPart part) {
             send(part.ticket(), slot -> responses.backup(tickets.requestId(slot), part));
+        } else if (answer instanceof Response.Members members) {
+            send(members.ticket(), slot -> responses.members(tickets.requestId(slot), members));
         } else if (answer instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(tickets.requestId(slot), invalid.reason()));
         } else {

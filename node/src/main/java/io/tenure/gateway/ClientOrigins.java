@@ -5,10 +5,10 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.RoundTrip;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Estimates where this leader's requests come from. Clients periodically report their round trips to the members, and
@@ -32,12 +32,12 @@ final class ClientOrigins {
         private double requests;
     }
 
-    private final Set<Integer> members;
+    private final IntPredicate isMember;
     private final SortedMap<Integer, Group> groups = new TreeMap<>();
     private long fadedNanos;
 
-    ClientOrigins(Set<Integer> members) {
-        this.members = members;
+    ClientOrigins(IntPredicate isMember) {
+        this.isMember = isMember;
     }
 
     /** A client told its round trips, and has made so many requests since it last did. */
@@ -45,7 +45,7 @@ final class ClientOrigins {
         SortedMap<Integer, Long> nanos = new TreeMap<>();
         int nearest = -1;
         for (RoundTrip each : roundTrips) {
-            if (members.contains(each.getNodeId()) && each.getMicros() > 0) {
+            if (isMember.test(each.getNodeId()) && each.getMicros() > 0) {
                 long micros = Math.min(each.getMicros(), Limits.ROUND_TRIP_MICROS_MAX);
                 nanos.put(each.getNodeId(), micros * NANOS_PER_MICRO);
                 boolean nearer = nearest < 0 || nanos.get(each.getNodeId()) < nanos.get(nearest);
@@ -53,6 +53,7 @@ final class ClientOrigins {
             }
         }
         fade(now);
+        groups.keySet().removeIf(id -> !isMember.test(id));
         if (nearest < 0 || reads + writes == 0) {
             return;
         }

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
 import io.tenure.model.HistoryFeed;
+import io.tenure.model.MembersCall;
 import io.tenure.model.Response;
 import io.tenure.raft.Input;
 import io.tenure.stage.Inbox;
@@ -25,4 +26,5 @@ public record ClientQueues(
         Inbox<Response> responses,
         HistoryFeed history,
         Inbox<CommitTimes> commitTimes,
-        Inbox<BackupRead> backups) {}
+        Inbox<BackupRead> backups,
+        Inbox<MembersCall> members) {}

@@ -1,11 +1,10 @@
 package io.tenure.gateway;
 
 import io.tenure.model.CommitTimes;
+import io.tenure.model.CountsByNode;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.stage.LatencyHistogram;
 import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,22 +45,18 @@ public final class FlightRecorder {
         }
     }
 
-    private final int[] members;
     private final LatencyHistogram writes = new LatencyHistogram();
     private final ArrayDeque<Flight> slowestBySecond = new ArrayDeque<>();
     private double slowNanos = 1_000_000;
 
     // Counts only the slowest 1%.
-    private final long[] closedBy;
+    private final CountsByNode closedBy = new CountsByNode();
     private long queueNanos;
     private long commitNanos;
     private long applyNanos;
     private long ownForceNanos;
 
-    FlightRecorder(Collection<Integer> members) {
-        this.members = members.stream().mapToInt(Integer::intValue).sorted().toArray();
-        closedBy = new long[members.size()];
-    }
+    FlightRecorder() {}
 
     /** A write is answered as done; {@code times} is null unless the core has timed this one. */
     void onAnswered(long arrivedAtNanos, CommitTimes times, long now) {
@@ -96,7 +91,7 @@ public final class FlightRecorder {
         slowNanos = Math.max(1, slowNanos * (isSlow ? RISE : FALL));
         if (isSlow) {
             long forceNanos = flight.times.ownForceNanos();
-            closedBy[Arrays.binarySearch(members, flight.times.closedBy())]++;
+            closedBy.increment(flight.times.closedBy());
             queueNanos += flight.queueNanos();
             commitNanos += flight.commitNanos();
             applyNanos += flight.applyNanos();
@@ -134,7 +129,7 @@ public final class FlightRecorder {
 
     /** Slow writes whose majority that member completed. */
     public long closedBy(int member) {
-        return closedBy[Arrays.binarySearch(members, member)];
+        return closedBy.of(member);
     }
 
     /** What slow writes took until the core had appended them. */

@@ -24,6 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * or null. Confined to one thread.
  */
 final class RequestValidator {
+    private static final int MEMBERS_BYTES_MAX = 4096;
+
     private final GatewayLimits limits;
     private final Write reused = new Write();
     private Write write;
@@ -50,10 +52,11 @@ final class RequestValidator {
             case WATCH -> wrongWith(request.getWatch());
             case STATUS -> wrongWith(request.getStatus());
             case BACKUP -> request.getBackup().getOffset() < 0 ? "the offset of a backup is negative" : null;
-            case MEMBERS -> "this version cannot change members";
+            case MEMBERS ->
+                Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
             case OPEN_SESSION, TRANSFER -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status or backup";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup or members";
         };
     }
 

@@ -3,6 +3,7 @@ package io.tenure.gateway;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
+import io.tenure.cluster.MemberCodec;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.NodeStatus;
 import io.tenure.model.Placement;
@@ -14,12 +15,12 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
-import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.WatchReply;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
@@ -47,6 +48,7 @@ final class Responses {
     private final Supplier<String> refusal;
     private final Map<String, LongSupplier> numbers;
     private final int sessionWindow;
+    private int redirects;
 
     Responses(ClusterView cluster, ReplicaView replica, Clock clock, int sessionWindow) {
         this.cluster = cluster;
@@ -80,6 +82,31 @@ final class Responses {
                 .build();
     }
 
+    ClientReply members(long requestId, Response.Members members) {
+        return answer(requestId, Outcome.DONE, members.term(), cluster.nodeId())
+                .setMembers(members.reply())
+                .build();
+    }
+
+    boolean isRemoved() {
+        return cluster.members().isRemoved();
+    }
+
+    ClientReply removed(long requestId) {
+        return refused(requestId, new Told(Outcome.NOT_LEADER, removedText()), status().term(), Reply.NO_LEADER);
+    }
+
+    private String removedText() {
+        return "node " + cluster.nodeId() + " has been removed from the cluster";
+    }
+
+    /** A removed node hears from no leader, so it names the remaining voters in turn. Each of them knows the leader. */
+    private int hintOfRemovedNode() {
+        List<Integer> others =
+                cluster.members().current().idsOf(member -> member.isInNewHalf() && member.id() != cluster.nodeId());
+        return others.isEmpty() ? Reply.NO_LEADER : others.get(Math.floorMod(redirects++, others.size()));
+    }
+
     ClientReply invalid(long requestId, String reason) {
         return notDone(requestId, Outcome.INVALID, reason);
     }
@@ -93,7 +120,7 @@ final class Responses {
     }
 
     private ClientReply refused(long requestId, Told told, long term, int leader) {
-        return answer(requestId, told.outcome, term, leader)
+        return answer(requestId, told.outcome, term, isRemoved() ? hintOfRemovedNode() : leader)
                 .setReason(told.reason)
                 .build();
     }
@@ -190,7 +217,7 @@ final class Responses {
                 withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
             case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
             case WRITE -> answer.setIndex(reply.index()).build();
-            case BACKUP -> throw new IllegalArgumentException("a backup does not go through the core");
+            case BACKUP, MEMBERS -> throw new IllegalArgumentException(kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
             case OPEN_SESSION ->
                 answer.setSession(SessionOpened.newBuilder()
@@ -205,6 +232,7 @@ final class Responses {
         NodeStatus status = status();
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
+        MemberView members = cluster.members();
         io.tenure.protocol.proto.NodeStatus.Builder told = io.tenure.protocol.proto.NodeStatus.newBuilder()
                 .setNodeId(cluster.nodeId())
                 .setClusterId(cluster.clusterId())
@@ -216,7 +244,10 @@ final class Responses {
                 .setCommitIndex(status.commitIndex())
                 .setAppliedIndex(store.appliedIndex())
                 .addAllSlowWrites(slowWrites)
-                .setTrouble(joined(trouble(status), refusal.get()));
+                .setTrouble(members.isRemoved() ? removedText() + "; stop it" : joined(trouble(status), refusal.get()))
+                .setRemoved(members.isRemoved())
+                .setConfigurationIndex(members.committed().position().index())
+                .setNextNodeId(members.committed().nextId());
         if (status.timing() != null) {
             told.setTiming(timing(status.timing()));
         }
@@ -226,9 +257,9 @@ final class Responses {
         }
         numbers.forEach((name, number) ->
                 told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
-        cluster.clientAddresses()
-                .forEach((id, address) ->
-                        told.addMembers(Member.newBuilder().setNodeId(id).setClientAddress(address.toString())));
+        members.current().members().stream()
+                .filter(member -> !member.clientAddress().isEmpty())
+                .forEach(member -> told.addMembers(MemberCodec.encode(member)));
         return answer(requestId, Outcome.DONE, status.term(), status.leader())
                 .setStatus(told)
                 .build();
@@ -282,6 +313,8 @@ final class Responses {
                         Outcome.INVALID,
                         "no such member; members are "
                                 + cluster.clientAddresses().keySet());
+            case TARGET_NOT_VOTER ->
+                notTransferred("the target node is a learner, or is being removed; only a voter can lead");
             case TARGET_SILENT ->
                 notTransferred("no node that could become the leader has responded to " + node + " recently");
             case TARGET_BEHIND -> notTransferred("the log of the target node is too far behind that of " + node);

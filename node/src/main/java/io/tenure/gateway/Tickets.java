@@ -17,6 +17,7 @@ final class Tickets {
         GET_BOUNDED,
         OPEN_SESSION,
         TRANSFER,
+        MEMBERS,
         BACKUP
     }
 

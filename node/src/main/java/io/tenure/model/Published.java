@@ -1,6 +1,7 @@
 package io.tenure.model;
 
 import io.tenure.raft.Freshness;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.lease.Lease;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -14,6 +15,9 @@ public final class Published {
 
     /** How recent the local data is, or null if that is unknown. */
     public final AtomicReference<Freshness> freshness = new AtomicReference<>();
+
+    /** Null until the replica has started. */
+    public final AtomicReference<MemberView> members = new AtomicReference<>();
 
     public final PlacementState placement = new PlacementState();
 }

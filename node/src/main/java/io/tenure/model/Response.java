@@ -1,10 +1,17 @@
 package io.tenure.model;
 
+import io.tenure.protocol.proto.MembersReply;
 import java.util.List;
 
 /** A response that is queued for the network thread, to one request or to all writes of a batch. */
 public sealed interface Response
-        permits Reply, WritesDone, Response.Evaluated, Response.Page, Response.Invalid, Response.BackupPart {
+        permits Reply,
+                WritesDone,
+                Response.Evaluated,
+                Response.Page,
+                Response.Invalid,
+                Response.BackupPart,
+                Response.Members {
     /**
      * The result of a transaction.
      *
@@ -23,6 +30,9 @@ public sealed interface Response
     /** The response to a {@link BackupRead}. {@code BackupReply} in {@code client.proto} explains the components. */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
+
+    /** The leader's response to a {@link MembersCall}. */
+    record Members(long ticket, long term, MembersReply reply) implements Response {}
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}

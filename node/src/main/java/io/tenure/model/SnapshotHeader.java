@@ -9,9 +9,10 @@ import io.tenure.raft.EntryId;
  * @param leasePromisedMillisMax the longest lease that the writing node may have promised at the time
  * @param evictedUpTo the index up to which sessions were evicted, at most {@code last.index()}
  * @param tagsLostUpTo the index up to which session tags were lost, at most {@code last.index()}
- * @param switchIndex the index of the format upgrade; 0 if there is none up to {@code last}
+ * @param switchIndex the index of the upgrade to format 2; 0 if there is none up to {@code last}
  * @param timeMillis a lower bound of the cluster time
  * @param restoredAt the index at which the cluster was restored or recovered; 0 if it never was
+ * @param cluster the members and the users at {@code last}
  */
 public record SnapshotHeader(
         EntryId last,
@@ -20,7 +21,28 @@ public record SnapshotHeader(
         long tagsLostUpTo,
         long switchIndex,
         long timeMillis,
-        long restoredAt) {
+        long restoredAt,
+        ClusterState cluster) {
+    /** A header without members and users. A restored cluster begins in format 3. */
+    public SnapshotHeader(
+            EntryId last,
+            long leasePromisedMillisMax,
+            long evictedUpTo,
+            long tagsLostUpTo,
+            long switchIndex,
+            long timeMillis,
+            long restoredAt) {
+        this(
+                last,
+                leasePromisedMillisMax,
+                evictedUpTo,
+                tagsLostUpTo,
+                switchIndex,
+                timeMillis,
+                restoredAt,
+                ClusterState.NONE.upgradedAt(restoredAt));
+    }
+
     /** A header of a cluster that was never restored. */
     public SnapshotHeader(
             EntryId last,
@@ -37,8 +59,8 @@ public record SnapshotHeader(
         this(last, leasePromisedMillisMax, evictedUpTo, tagsLostUpTo, 0, 0);
     }
 
-    /** Returns a copy with the format upgrade at this index. */
-    public SnapshotHeader withSwitchAt(long index) {
+    /** Returns a copy with what only the store knows: the index of the upgrade to format 2, and the state of format 3. */
+    public SnapshotHeader withStoreState(long index, ClusterState state) {
         return new SnapshotHeader(
                 last,
                 leasePromisedMillisMax,
@@ -46,6 +68,7 @@ public record SnapshotHeader(
                 tagsLostUpTo,
                 index,
                 index == 0 ? 0 : timeMillis,
-                restoredAt);
+                restoredAt,
+                state);
     }
 }

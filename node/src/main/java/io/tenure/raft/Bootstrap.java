@@ -19,7 +19,7 @@ final class Bootstrap {
 
     Bootstrap(Parameters parameters, RaftLog log) {
         this.log = log;
-        this.awaited = new TreeSet<>(parameters.voters());
+        this.awaited = new TreeSet<>(parameters.founding().ids());
         awaited.remove(parameters.nodeId());
     }
 

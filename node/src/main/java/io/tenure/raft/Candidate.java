@@ -1,7 +1,6 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.OldLeaseWait;
-import io.tenure.raft.lease.Quorum;
 import io.tenure.raft.lease.Release;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,15 +23,15 @@ final class Candidate implements RoleState {
         this.preVote = preVote;
         this.sinceNanos = node.now;
         this.deadlineNanos = node.now + node.drawCandidacyNanos(preVote);
-        this.wait =
-                new OldLeaseWait(node.self(), node.parameters.voters(), node.parameters.clockDrift(), node.releases);
+        Set<Integer> possibleHolders = ConfigurationLog.everyone(node.members.inForce());
+        this.wait = new OldLeaseWait(node.self(), possibleHolders, node.parameters.clockDrift(), node.releases);
     }
 
     /** Asks whether an election would have a chance. */
     static Candidate inPreVote(NodeState node) {
         Candidate candidate = new Candidate(node, true);
         candidate.votes.add(node.self());
-        node.sendToPeers(new Message.RequestVote(node.term() + 1, true, node.log.last()));
+        node.sendToAll(node.configuration().voters(), new Message.RequestVote(node.term() + 1, true, node.log.last()));
         return candidate;
     }
 
@@ -46,7 +45,8 @@ final class Candidate implements RoleState {
         node.voteFor(node.self());
         Candidate candidate = new Candidate(node, false);
         candidate.wait.merge(node.now, node.promises.remaining(node.now));
-        node.sendToPeers(new Message.RequestVote(node.term(), false, node.log.last(), release));
+        node.sendToAll(
+                node.configuration().voters(), new Message.RequestVote(node.term(), false, node.log.last(), release));
         return candidate;
     }
 
@@ -70,8 +70,7 @@ final class Candidate implements RoleState {
 
     /** Whether too few have said in time if they vote for this node. */
     boolean isUnanswered() {
-        int answers = votes.size() + denials.size();
-        return !preVote && answers < Quorum.majority(node.parameters.voters().size());
+        return !preVote && !node.configuration().isQuorum(voter -> votes.contains(voter) || denials.contains(voter));
     }
 
     /** This node has won. Returns what the new leader must wait for. */
@@ -111,9 +110,11 @@ final class Candidate implements RoleState {
     /** A leader that is gone has no vote to give: then it may be clear that there is nothing to wait for. */
     private void onDenied(int from) {
         denials.add(from);
-        int voters = node.parameters.voters().size();
-        int absent = 1;
-        if (voters - denials.size() - absent < Quorum.majority(voters)) {
+        Configuration configuration = node.configuration();
+        boolean mayWinWithOneAbsent = configuration.voters().stream()
+                .filter(absent -> absent != node.self() && !denials.contains(absent))
+                .anyMatch(absent -> configuration.isQuorum(voter -> voter != absent && !denials.contains(voter)));
+        if (!mayWinWithOneAbsent) {
             deadlineNanos = Math.min(deadlineNanos, node.now + node.quickElection.drawRetryNanos());
         }
     }
@@ -128,6 +129,6 @@ final class Candidate implements RoleState {
 
     /** Whether a majority has voted; right at the beginning, whether this node alone is one. */
     boolean hasMajority() {
-        return votes.size() >= Quorum.majority(node.parameters.voters().size());
+        return node.configuration().isQuorum(votes::contains);
     }
 }

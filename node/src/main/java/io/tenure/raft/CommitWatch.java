@@ -10,14 +10,14 @@ final class CommitWatch {
     static final int TIMEOUTS = 4;
 
     private final NodeState node;
-    private final Progress[] followers;
+    private final Followers followers;
     private long reached;
     private long snapshotBytes;
     private long newsNanos;
     /** Whether anything waits to be committed that could be. */
     private boolean isWaiting;
 
-    CommitWatch(NodeState node, Progress[] followers) {
+    CommitWatch(NodeState node, Followers followers) {
         this.node = node;
         this.followers = followers;
         this.newsNanos = node.now;
@@ -32,12 +32,12 @@ final class CommitWatch {
     void look(long majorityIndex, boolean waiting) {
         long stored = 0;
         boolean loads = false;
-        for (Progress follower : followers) {
+        for (Progress follower : followers.voters()) {
             // The bytes of all that are sent, so that a step of any of them is news.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
             loads |= follower.isLoading() || follower.isDiskFull();
         }
-        boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.length == 0;
+        boolean nothingWaits = majorityIndex == node.log.lastIndex() || followers.voters().length == 0;
         isWaiting = !(nothingWaits || waiting || loads || node.diskFull);
         if (!isWaiting || majorityIndex != reached || stored != snapshotBytes) {
             newsNanos = node.now;

@@ -10,7 +10,7 @@ public final class Entry {
     public enum Kind {
         /** Opens a leader's term; changes nothing. */
         NO_OP,
-        /** Any other: it changes keys or the format, or spends the number of a client's request. */
+        /** Any other: it changes keys, the format or the members, or spends the number of a client's request. */
         WRITE
     }
 
@@ -64,6 +64,16 @@ public final class Entry {
     /** Hashes of the keys of an entry of {@link #MANY_KEYS}; none if it concerns all. */
     public long[] keyHashes() {
         return batch.keyHashes(place);
+    }
+
+    /** The configuration that this entry puts in force, without its position; null for any other entry. */
+    public Configuration configuration() {
+        return keyHash() == MANY_KEYS ? batch.configuration(place) : null;
+    }
+
+    /** Whether a node accepts it with a full disk. Such entries are few and small, and a cluster cannot recover without them. */
+    boolean usesDiskReserve() {
+        return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(place));
     }
 
     /** As its tag has it: of a transaction, with two bits that the core does not look at. */

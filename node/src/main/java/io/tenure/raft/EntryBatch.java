@@ -28,4 +28,10 @@ public interface EntryBatch {
 
     /** See {@link Entry#keyHashes}. */
     long[] keyHashes(int place);
+
+    /** {@link Entry#configuration}, of an entry of {@link Entry#MANY_KEYS}. */
+    Configuration configuration(int place);
+
+    /** Whether an entry of {@link Entry#MANY_KEYS} changes the format, the members or the users, rather than keys. */
+    boolean isAdministrative(int place);
 }

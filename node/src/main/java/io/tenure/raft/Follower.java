@@ -180,7 +180,7 @@ final class Follower implements RoleState {
         }
         EntryId last = stored.last();
         if (stored.verified() && last.index() > node.commitIndex() && !node.log.holds(last)) {
-            node.startInstall(last);
+            node.startInstall(last, stored.configuration());
         }
         storeChunk();
         node.send(
@@ -237,7 +237,7 @@ final class Follower implements RoleState {
             long index = message.prev().index() + count + 1;
             boolean held = index <= node.log.base().index()
                     || (index <= node.log.lastIndex() && node.log.term(index) == entry.term());
-            if (!held && entry.kind() != Entry.Kind.NO_OP) {
+            if (!held && !entry.usesDiskReserve()) {
                 break;
             }
             count++;

@@ -1,29 +1,26 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.LeaderLease;
-import io.tenure.raft.lease.Quorum;
 
 /**
  * What a leader concludes from full disks, its own and those that followers tell of. It steps down before its own is full: a
  * cluster must not stand still for want of room on one node. A follower counts as having room only while its promises are
- * fresh: one that is gone stores nothing either.
+ * fresh: one that is gone stores nothing either. Learners do not count.
  */
 final class FullDisks {
     /** Within this time a node sees that its disk has become full though it writes nothing; it looks more often. */
     static final long SEEN_WITHIN_NANOS = 1_250_000_000;
 
     private final NodeState node;
-    private final Progress[] followers;
+    private final Followers followers;
     private final LeaderLease lease;
-    private final int majority;
     private boolean ready;
     private long readySinceNanos;
 
-    FullDisks(NodeState node, Progress[] followers, LeaderLease lease) {
+    FullDisks(NodeState node, Followers followers, LeaderLease lease) {
         this.node = node;
         this.followers = followers;
         this.lease = lease;
-        this.majority = Quorum.majority(followers.length + 1);
     }
 
     /**
@@ -35,13 +32,11 @@ final class FullDisks {
             return true;
         }
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
-        int room = 1;
-        int full = 0;
-        for (Progress follower : followers) {
-            full += follower.isDiskFull() ? 1 : 0;
-            room += hasRoomSince(follower, fresh) ? 1 : 0;
+        boolean anyFull = false;
+        for (Progress follower : followers.voters()) {
+            anyFull |= follower.isDiskFull();
         }
-        return full > 0 && room < majority;
+        return anyFull && !followers.areQuorum(true, follower -> hasRoomSince(follower, fresh));
     }
 
     /**
@@ -51,14 +46,13 @@ final class FullDisks {
     boolean areScarce() {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
         boolean any = node.diskRoom == DiskRoom.SCARCE;
-        int plenty = node.diskRoom == DiskRoom.PLENTY ? 1 : 0;
-        for (Progress follower : followers) {
-            if (hasRoomSince(follower, fresh)) {
-                any |= follower.diskRoom() == DiskRoom.SCARCE;
-                plenty += follower.diskRoom() == DiskRoom.PLENTY ? 1 : 0;
-            }
+        for (Progress follower : followers.voters()) {
+            any |= hasRoomSince(follower, fresh) && follower.diskRoom() == DiskRoom.SCARCE;
         }
-        return any && plenty < majority;
+        return any
+                && !followers.areQuorum(
+                        node.diskRoom == DiskRoom.PLENTY,
+                        follower -> hasRoomSince(follower, fresh) && follower.diskRoom() == DiskRoom.PLENTY);
     }
 
     /**
@@ -76,12 +70,8 @@ final class FullDisks {
     }
 
     private boolean areReadySince(long sinceNanos) {
-        int count = 0;
-        for (Progress follower : followers) {
-            boolean holdsAll = follower.matchIndex() == node.log.lastIndex();
-            count += holdsAll && hasRoomSince(follower, sinceNanos) ? 1 : 0;
-        }
-        return count >= majority;
+        return followers.areQuorum(
+                false, follower -> follower.matchIndex() == node.log.lastIndex() && hasRoomSince(follower, sinceNanos));
     }
 
     /** Whether the follower has last told that it has room, and has answered what left at {@code sinceNanos} or later. */

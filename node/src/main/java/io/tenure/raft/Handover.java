@@ -28,6 +28,9 @@ final class Handover {
     private Transfer transfer;
     private boolean stopping;
 
+    /** An outgoing leader does not try again before this time. Clients wait during each attempt, and must get their turn in between. */
+    private Long retryAtNanos;
+
     Handover(NodeState node) {
         this.node = node;
     }
@@ -52,7 +55,8 @@ final class Handover {
             refuse(request.ticket(), Outcome.NOT_LEADER);
         } else if (request.target() == node.self()) {
             ready(request.ticket());
-        } else if (request.target() != Input.Transfer.ANY && node.parameters.slotOf(request.target()) < 0) {
+        } else if (request.target() != Input.Transfer.ANY
+                && !node.configuration().has(request.target())) {
             refuse(request.ticket(), Outcome.TARGET_UNKNOWN);
         } else {
             Outcome objection = begin(request, leader);
@@ -67,6 +71,16 @@ final class Handover {
         stopping = true;
         Input.Transfer away = new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, stop.patienceNanos());
         return leader != null && transfer == null && begin(away, leader) != null;
+    }
+
+    /** The leader is being removed, so a member of the new half has to complete the change. Called in each turn until one does. */
+    void onOutgoing(Leader leader) {
+        if (retryAtNanos != null && node.now - retryAtNanos < 0) {
+            return;
+        }
+        if (begin(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE), leader) == null) {
+            retryAtNanos = transfer.deadlineNanos + node.timing().electionTimeoutMinNanos();
+        }
     }
 
     /** Gives up what has taken too long; whether a leadership that is to end has to end now. */
@@ -113,7 +127,9 @@ final class Handover {
     List<Successor> successors(Leader leader) {
         List<Successor> successors = new ArrayList<>();
         for (Progress each : leader.followers()) {
-            successors.add(new Successor(each.peer, isFit(each, leader), each.matchIndex()));
+            if (mayLead(each)) {
+                successors.add(new Successor(each.peer, isFit(each, leader), each.matchIndex()));
+            }
         }
         return successors;
     }
@@ -148,7 +164,7 @@ final class Handover {
     private Progress bestOf(Leader leader) {
         Progress best = null;
         for (Progress each : leader.followers()) {
-            if (best == null || isBetter(each, best, leader)) {
+            if (mayLead(each) && (best == null || isBetter(each, best, leader))) {
                 best = each;
             }
         }
@@ -163,6 +179,10 @@ final class Handover {
         return answers == leader.isAnsweredBy(other) ? one.matchIndex() > other.matchIndex() : answers;
     }
 
+    private boolean mayLead(Progress follower) {
+        return node.configuration().member(follower.peer).isInNewHalf();
+    }
+
     /** Whether it could take over at once. */
     private boolean isFit(Progress follower, Leader leader) {
         return objectionTo(follower, leader) == null;
@@ -170,6 +190,9 @@ final class Handover {
 
     /** Why it can't take over at once, or null. */
     private Outcome objectionTo(Progress follower, Leader leader) {
+        if (follower != null && !mayLead(follower)) {
+            return Outcome.TARGET_NOT_VOTER;
+        }
         if (follower == null || !leader.isAnsweredBy(follower)) {
             return Outcome.TARGET_SILENT;
         }

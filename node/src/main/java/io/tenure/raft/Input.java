@@ -16,6 +16,15 @@ public sealed interface Input {
      */
     record Propose(long ticket, Entry entry) implements Input {}
 
+    /** A leader appends this configuration, unless {@code Raft.obstacleTo} names an obstacle. Nobody gets a response. */
+    record Reconfigure(Configuration next) implements Input {}
+
+    /** A leader appends this small entry of its own, even if disks are full, unless it is handing over. Nobody gets a response. */
+    record Administer(Entry entry) implements Input {}
+
+    /** A peer says that a committed configuration has removed this node. */
+    record Removed() implements Input {}
+
     /** A client repeats a write that the log holds at {@code index}: waits for that one. */
     record Await(long ticket, long index) implements Input {}
 
@@ -93,8 +102,15 @@ public sealed interface Input {
      * @param last the snapshot it is of
      * @param wantedOffset where the next piece must begin; -1 if nobody looked at it
      * @param verified whether all of it is here, forced, and what the leader wrote
+     * @param configuration that of a verified snapshot; null if it has none
      */
-    record ChunkStored(EntryId last, long wantedOffset, boolean verified) implements Input {}
+    record ChunkStored(EntryId last, long wantedOffset, boolean verified, Configuration configuration)
+            implements Input {
+        /** Without a configuration. */
+        public ChunkStored(EntryId last, long wantedOffset, boolean verified) {
+            this(last, wantedOffset, verified, null);
+        }
+    }
 
     /**
      * A snapshot of this node's own is on disk, or was given up.

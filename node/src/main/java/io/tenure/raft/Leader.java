@@ -3,7 +3,6 @@ package io.tenure.raft;
 import io.tenure.raft.lease.LeaderLease;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.OldLeaseWait;
-import io.tenure.raft.lease.Quorum;
 import io.tenure.raft.lease.Release;
 import java.util.List;
 
@@ -21,7 +20,7 @@ final class Leader implements RoleState {
     private final RoundTrips roundTrips;
     private final CommitNotice notice;
     private final OldLeaseWait wait;
-    private final Progress[] progress;
+    private final Followers followers;
     private final PendingWrites writes = new PendingWrites();
     private final LeaderReads reads;
     private final Replication replication;
@@ -43,18 +42,20 @@ final class Leader implements RoleState {
         this.node = node;
         this.parameters = node.parameters;
         this.wait = wait;
+        Configuration configuration = node.configuration();
         this.lease = new LeaderLease(
-                parameters.voters().size(),
-                parameters.slotOf(node.self()),
+                configuration.quorum(),
+                configuration.members().size(),
+                configuration.slotOf(node.self()),
                 parameters.clockDrift(),
                 node.timing().leaseMillis(),
                 parameters.sentMax());
-        this.roundTrips = new RoundTrips(parameters.voters().size());
-        this.progress = Progress.ofFollowers(parameters, node.log.lastIndex() + 1);
+        this.roundTrips = new RoundTrips(configuration.members().size());
+        this.followers = new Followers(node);
         this.replication = new Replication(node, lease, this::vouches);
         this.reads = new LeaderReads(node);
-        this.disks = new FullDisks(node, progress, lease);
-        this.commitWatch = new CommitWatch(node, progress);
+        this.disks = new FullDisks(node, followers, lease);
+        this.commitWatch = new CommitWatch(node, followers);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
         this.heartbeatDueNanos = node.now;
@@ -81,7 +82,7 @@ final class Leader implements RoleState {
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
         wakeAt = Math.min(wakeAt, commitWatch.dueNanos());
-        for (Progress follower : progress) {
+        for (Progress follower : followers.all()) {
             if (follower.takesSnapshot()) {
                 wakeAt = Math.min(wakeAt, follower.sending().dueNanos(wakeAt));
             }
@@ -110,6 +111,40 @@ final class Leader implements RoleState {
         }
         node.append(entry);
         writes.propose(ticket, node.log.lastIndex());
+    }
+
+    boolean hasCommittedOwnEntry() {
+        return ownCommitted;
+    }
+
+    /** Appends a configuration, and counts by it at once, so that the lease of this turn already follows it. */
+    void reconfigure(Configuration next) {
+        int[] oldSlots = next.slotsIn(node.configuration());
+        node.appendConfiguration(next);
+        followers.follow(node.log.lastIndex());
+        roundTrips.reconfigure(oldSlots);
+        lease.reconfigure(next.quorum(), oldSlots, next.slotOf(node.self()));
+    }
+
+    /** A member of the newest configuration, as this leader sees it. */
+    MemberHealth healthOf(int member) {
+        Progress follower = progressOf(member);
+        if (follower == null) {
+            long lag = node.log.lastIndex() - node.durability.durableIndex();
+            Lease own = currentLease();
+            return new MemberHealth(lag, own == null ? MemberHealth.NONE : own.endNanos() - node.now, 0, 0, 0);
+        }
+        long promiseEnd = lease.promiseEndNanos(follower.slot);
+        long sampled = roundTrips.lastSampledNanos(follower.slot);
+        SnapshotSending sending = follower.sending();
+        return new MemberHealth(
+                node.log.lastIndex() - follower.matchIndex(),
+                promiseEnd == LeaderLease.NEVER || promiseEnd - node.now <= 0
+                        ? MemberHealth.NONE
+                        : promiseEnd - node.now,
+                sampled == LeaderLease.NEVER ? MemberHealth.NONE : node.now - sampled,
+                sending == null ? 0 : sending.storedBytes(),
+                sending == null ? 0 : sending.totalBytes());
     }
 
     /** A repeat of a write that the log holds at {@code index}. */
@@ -166,17 +201,23 @@ final class Leader implements RoleState {
     void onAppendEntryReply(int from, Message.AppendEntryReply reply) {
         wait.heardFrom(from);
         Progress follower = progressOf(from);
+        if (follower == null) {
+            return;
+        }
         follower.onReachable();
         onAnswer(follower, reply.seq(), reply.leaseGranted());
         if (follower.forgetIfWentBack(reply)) {
             node.event(Event.Kind.FOLLOWER_WENT_BACK, from, node.term());
         }
         follower.onState(reply);
-        node.memory.onTold(follower.slot, reply.dataBytesMax());
+        node.memory.onTold(from, reply.dataBytesMax());
         if (reply.success()) {
             long last = node.log.lastIndex();
             follower.onSuccess(
                     Math.min(reply.matchIndex(), last), Math.min(reply.receivedIndex(), last), lease.lastSeq());
+            if (!node.configuration().isVoter(from)) {
+                follower.measureLag(node.now, last);
+            }
         } else if (reply.seq() > 0) {
             onReject(follower, reply.hint());
         }
@@ -192,7 +233,7 @@ final class Leader implements RoleState {
         long index = node.commitIndexToTell();
         if (underWay && !outgrown) {
             follower.onInstalled(follower.matchIndex());
-        } else if (outgrown && !underWay && follower.matchIndex() < index && node.memory.hasRoomAt(follower.slot)) {
+        } else if (outgrown && !underWay && follower.matchIndex() < index && node.memory.hasRoomAt(follower.peer)) {
             follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, index));
         }
     }
@@ -219,6 +260,9 @@ final class Leader implements RoleState {
     void onInstallSnapshotReply(int from, Message.InstallSnapshotReply reply) {
         wait.heardFrom(from);
         Progress follower = progressOf(from);
+        if (follower == null) {
+            return;
+        }
         follower.onReachable();
         onAnswer(follower, reply.seq(), reply.leaseGranted());
         if (follower.sending() == null) {
@@ -234,14 +278,14 @@ final class Leader implements RoleState {
     /** A piece of the snapshot, for a follower that lacks what the log has no more. */
     void onSnapshotFetched(int peer, SnapshotChunk chunk) {
         Progress follower = progressOf(peer);
-        if (follower.sending() != null && follower.sending().onFetched(node.now, chunk)) {
+        if (follower != null && follower.sending() != null && follower.sending().onFetched(node.now, chunk)) {
             replication.send(follower, chunk);
         }
     }
 
     /** The log begins after {@code base} now. */
     void onCompacted(long base) {
-        for (Progress follower : progress) {
+        for (Progress follower : followers.all()) {
             follower.onCompacted(base);
         }
     }
@@ -253,17 +297,22 @@ final class Leader implements RoleState {
 
     void onLinkLost(int peer) {
         Progress follower = progressOf(peer);
-        follower.onLinkLost();
-        node.memory.onLinkLost(follower.slot);
+        if (follower != null) {
+            follower.onLinkLost();
+            node.memory.onLinkLost(peer);
+        }
     }
 
     void onLinkUp(int peer) {
-        progressOf(peer).onReachable();
+        Progress follower = progressOf(peer);
+        if (follower != null) {
+            follower.onReachable();
+        }
     }
 
     /** What this leader believes of each follower. */
     Progress[] followers() {
-        return progress;
+        return followers.all();
     }
 
     /** Whether the follower has answered of late. */
@@ -299,7 +348,7 @@ final class Leader implements RoleState {
     /** Index of the first entry that a follower within reach has not acknowledged. */
     long neededFrom() {
         long needed = Long.MAX_VALUE;
-        for (Progress follower : progress) {
+        for (Progress follower : followers.all()) {
             if (follower.isReachable() && follower.sending() == null) {
                 needed = Math.min(needed, follower.matchIndex() + 1);
             }
@@ -309,7 +358,10 @@ final class Leader implements RoleState {
 
     /** Entries that only the disk held, for a follower that lags. */
     void onFetched(int peer, long firstIndex, List<Entry> entries) {
-        replication.onFetched(progressOf(peer), firstIndex, entries);
+        Progress follower = progressOf(peer);
+        if (follower != null) {
+            replication.onFetched(follower, firstIndex, entries);
+        }
     }
 
     /** Whether leadership must end now, and why; null if it goes on (docs/internals/lease.md, 9). */
@@ -329,7 +381,7 @@ final class Leader implements RoleState {
     void commit() {
         boolean waiting = wait.isPending(node.now);
         openTerm(waiting);
-        long reached = majorityIndex();
+        long reached = followers.quorumIndex();
         commitWatch.look(reached, waiting);
         if (!waiting) {
             advanceCommit(reached);
@@ -353,12 +405,12 @@ final class Leader implements RoleState {
         if (heartbeat || round) {
             beat(heartbeat);
         } else {
-            for (Progress follower : progress) {
+            for (Progress follower : followers.all()) {
                 replication.replicate(follower);
             }
         }
-        notice.turn(node.now, node.commitIndex(), node.commitIndexToTell(), progress, replication::beat);
-        if (progress.length == 0) {
+        notice.turn(node.now, node.commitIndex(), node.commitIndexToTell(), followers.all(), replication::beat);
+        if (followers.voters().length == 0) {
             answerReads();
         }
         proveIdleDisk();
@@ -394,16 +446,6 @@ final class Leader implements RoleState {
         node.appendNoOp();
     }
 
-    /** Up to here a majority holds the log durably. */
-    private long majorityIndex() {
-        long[] match = new long[parameters.voters().size()];
-        for (Progress follower : progress) {
-            match[follower.slot] = follower.matchIndex();
-        }
-        match[parameters.slotOf(node.self())] = node.durability.durableIndex();
-        return Quorum.reached(match);
-    }
-
     /**
      * The commit rule: a majority holds it durably and it is of this term (paper, 5.4.2). Called only while no older lease
      * can be valid (docs/internals/lease.md, 5.1).
@@ -432,7 +474,7 @@ final class Leader implements RoleState {
                 node.stamps.onConfirmed(node.now, node.commitIndex(), node.appliedIndex);
             }
         }
-        for (Progress follower : progress) {
+        for (Progress follower : followers.all()) {
             if (heartbeat) {
                 follower.onHeartbeat();
             }
@@ -470,13 +512,8 @@ final class Leader implements RoleState {
         return node.timing().leaseMillis() * Timing.NANOS_PER_MILLI;
     }
 
-    /** What this leader believes of that follower. */
+    /** What this leader believes of that follower; null if the node is not a member. */
     Progress progressOf(int peer) {
-        for (Progress follower : progress) {
-            if (follower.peer == peer) {
-                return follower;
-            }
-        }
-        throw new IllegalArgumentException("node " + peer + " is not a follower");
+        return followers.of(peer);
     }
 }

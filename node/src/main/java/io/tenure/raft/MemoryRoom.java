@@ -1,7 +1,8 @@
 package io.tenure.raft;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * How much memory the members have for keys and values. Each tells what these may come to there, in a measure that all share, and a
@@ -12,56 +13,61 @@ final class MemoryRoom {
     /** A follower takes new entries until its data are so much more than it told: a leader that asks for room never gets there. */
     private static final int SPARE_SHARE = 4;
 
-    private final List<Integer> members;
-    /** By slot. */
-    private final long[] bytesMax;
-    /** The most that each has told. */
-    private final long[] mostTold;
-
     private final int self;
+    private final ConfigurationLog members;
+
+    /** What each follower has told last, and the most that it has told, by ID. */
+    private final Map<Integer, Told> told = new TreeMap<>();
+
+    private record Told(long bytesMax, long mostBytesMax) {}
+
+    private long ownBytesMax = Long.MAX_VALUE;
     private long dataBytes;
     private MemoryUse use = MemoryUse.UNKNOWN;
 
-    MemoryRoom(Parameters parameters) {
-        this.members = parameters.voters();
-        this.self = parameters.slotOf(parameters.nodeId());
-        this.bytesMax = new long[members.size()];
-        Arrays.fill(bytesMax, Long.MAX_VALUE);
-        this.mostTold = new long[bytesMax.length];
+    MemoryRoom(int self, ConfigurationLog members) {
+        this.self = self;
+        this.members = members;
     }
 
     /** What keys and values take here, as of the applied index, and what they may come to. */
     void onApplied(Input.Applied applied) {
         dataBytes = applied.dataBytes();
-        bytesMax[self] = applied.dataBytesMax();
+        ownBytesMax = applied.dataBytesMax();
     }
 
     /** A follower has told what they may come to there; 0 if it does not know. */
-    void onTold(int slot, long told) {
-        bytesMax[slot] = told == 0 ? Long.MAX_VALUE : told;
-        mostTold[slot] = Math.max(mostTold[slot], told);
-    }
-
-    /** A follower may be gone: what it had less room for in the end, as it wrote a snapshot perhaps, is no matter when it is back. */
-    void onLinkLost(int slot) {
-        if (mostTold[slot] > 0) {
-            bytesMax[slot] = mostTold[slot];
+    void onTold(int peer, long bytes) {
+        long bytesMax = bytes == 0 ? Long.MAX_VALUE : bytes;
+        if (bytesMax != bytesMaxOf(peer)) {
+            Told before = told.get(peer);
+            told.put(peer, new Told(bytesMax, Math.max(bytes, before == null ? 0 : before.mostBytesMax)));
         }
     }
 
+    /** A follower may be gone: what it had less room for in the end, as it wrote a snapshot perhaps, is no matter when it is back. */
+    void onLinkLost(int peer) {
+        told.computeIfPresent(peer, (id, last) -> new Told(last.mostBytesMax, last.mostBytesMax));
+    }
+
+    private long bytesMaxOf(int member) {
+        Told last = told.get(member);
+        return member == self ? ownBytesMax : last == null ? Long.MAX_VALUE : last.bytesMax;
+    }
+
     /** Whether the member has room for the data as they are here. */
-    boolean hasRoomAt(int slot) {
-        return dataBytes <= bytesMax[slot];
+    boolean hasRoomAt(int peer) {
+        return dataBytes <= bytesMaxOf(peer);
     }
 
     /** What this node has told its core, for others; 0 if nothing. */
     long toTell() {
-        return bytesMax[self] == Long.MAX_VALUE ? 0 : Math.max(1, bytesMax[self]);
+        return ownBytesMax == Long.MAX_VALUE ? 0 : Math.max(1, ownBytesMax);
     }
 
     /** What this node has told its core. */
     long ownBytesMax() {
-        return bytesMax[self];
+        return ownBytesMax;
     }
 
     /**
@@ -80,12 +86,18 @@ final class MemoryRoom {
     /** What keys and values take, and may take: at a leader on the member that has room for least, else on this node. */
     MemoryUse use(boolean leads) {
         int least = self;
-        for (int slot = 0; leads && slot < bytesMax.length; slot++) {
-            least = bytesMax[slot] < bytesMax[least] ? slot : least;
+        long bytesMax = ownBytesMax;
+        List<Member> all = members.newest().members();
+        for (int slot = 0; leads && slot < all.size(); slot++) {
+            // A learner with a small heap must not stop all writes.
+            Member member = all.get(slot);
+            if (member.votes() && bytesMaxOf(member.id()) < bytesMax) {
+                least = member.id();
+                bytesMax = bytesMaxOf(least);
+            }
         }
-        int member = members.get(least);
-        boolean same = use.dataBytes() == dataBytes && use.dataBytesMax() == bytesMax[least] && use.node() == member;
-        use = same ? use : new MemoryUse(dataBytes, bytesMax[least], member);
+        boolean same = use.dataBytes() == dataBytes && use.dataBytesMax() == bytesMax && use.node() == least;
+        use = same ? use : new MemoryUse(dataBytes, bytesMax, least);
         return use;
     }
 
@@ -95,7 +107,7 @@ final class MemoryRoom {
      * what they wait for.
      */
     boolean isExhausted() {
-        long most = bytesMax[self];
+        long most = ownBytesMax;
         return most != Long.MAX_VALUE && dataBytes > most + most / SPARE_SHARE;
     }
 }

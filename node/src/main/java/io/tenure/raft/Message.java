@@ -31,10 +31,28 @@ public sealed interface Message extends PeerMessage {
      * @param requestTerm term of the request that this answers; replies to older requests are recognised by it
      * @param oldLeases every promise of the voter that has not run out, whether the vote is granted or not (docs/internals/lease.md, 2)
      * @param time cluster time as the voter knows it
+     * @param configurations for a node that may be rejoining: those in force at the voter, the newest last; empty before the first change
      */
     record RequestVoteReply(
-            long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases, TimeReading time)
+            long term,
+            boolean preVote,
+            boolean granted,
+            long requestTerm,
+            List<OldLease> oldLeases,
+            TimeReading time,
+            List<Configuration> configurations)
             implements Message {
+        /** Says nothing of the members. */
+        public RequestVoteReply(
+                long term,
+                boolean preVote,
+                boolean granted,
+                long requestTerm,
+                List<OldLease> oldLeases,
+                TimeReading time) {
+            this(term, preVote, granted, requestTerm, oldLeases, time, List.of());
+        }
+
         /** Says nothing of cluster time. */
         public RequestVoteReply(
                 long term, boolean preVote, boolean granted, long requestTerm, List<OldLease> oldLeases) {

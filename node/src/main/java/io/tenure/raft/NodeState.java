@@ -6,7 +6,8 @@ import io.tenure.raft.lease.Promises;
 import io.tenure.raft.lease.Release;
 import io.tenure.raft.lease.Releases;
 import java.util.Arrays;
-import java.util.function.LongFunction;
+import java.util.Collection;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
@@ -33,6 +34,7 @@ final class NodeState {
 
     final Parameters parameters;
     final RaftLog log;
+    final ConfigurationLog members;
     final Durability durability;
     final Promises promises;
     /** What holders have said of the ends of their leases. */
@@ -58,7 +60,7 @@ final class NodeState {
     final MemoryRoom memory;
     final ClusterTime time;
     private final RandomGenerator random;
-    private final LongFunction<Entry> noOp;
+    private final EntryFactory entries;
 
     private HardState hardState;
     private long commitIndex;
@@ -67,6 +69,7 @@ final class NodeState {
     /** Snapshot that is taking the place of the log, null if none is; and the write that does it. */
     private EntryId installing;
 
+    private Configuration installingConfiguration;
     private long installSeq;
     private EntryId installed;
     private long truncatedFrom;
@@ -89,28 +92,30 @@ final class NodeState {
     int leader = NO_LEADER;
 
     NodeState(
-            Parameters parameters,
-            Recovered recovered,
-            LongFunction<Entry> noOp,
-            RandomGenerator random,
-            long bootNanos) {
+            Parameters parameters, Recovered recovered, EntryFactory entries, RandomGenerator random, long bootNanos) {
         this.parameters = parameters;
         this.log = recovered.log();
+        this.members =
+                new ConfigurationLog(log, Objects.requireNonNullElse(recovered.committed(), parameters.founding()));
         this.hardState = recovered.hardState();
         this.commitIndex = recovered.commitIndex();
         this.durability = new Durability(log.lastIndex());
         this.promises = new Promises(parameters.clockDrift(), bootNanos, hardState.leasePromisedMillisMax(), releases);
         this.adaptiveTiming = new AdaptiveTiming(parameters);
-        this.quickElection = new QuickElection(parameters, adaptiveTiming, random);
+        this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
         this.stamps = new Stamps(random);
-        this.memory = new MemoryRoom(parameters);
+        this.memory = new MemoryRoom(parameters.nodeId(), members);
         this.time = new ClusterTime(recovered.time());
-        this.noOp = noOp;
+        this.entries = entries;
         this.random = random;
         this.now = bootNanos;
         this.promised = new LongestPromise(parameters.clockDrift(), bootNanos, hardState.leasePromisedMillisMax());
         for (long index = commitIndex + 1; index <= log.lastIndex(); index++) {
             countUncommitted(log.entry(index), 1);
+            members.onAppend(index, log.entry(index));
+        }
+        if (recovered.cached() != null) {
+            members.addHint(recovered.cached());
         }
         // The journal writes entries before the hard state: a crash in between leaves a term that only the log knows.
         if (log.last().term() > term()) {
@@ -193,6 +198,11 @@ final class NodeState {
         return parameters.nodeId();
     }
 
+    /** The configuration by which this node counts votes, commits and its lease. */
+    Configuration configuration() {
+        return members.newest();
+    }
+
     /** Heartbeat, lease and election timeout as they are now. */
     Timing timing() {
         return adaptiveTiming.get();
@@ -258,13 +268,18 @@ final class NodeState {
     /** Appends an entry, here and on its way to the disk. */
     void append(Entry entry) {
         log.append(entry);
+        members.onAppend(log.lastIndex(), entry);
         countUncommitted(entry, 1);
         durability.append(now, entry);
     }
 
     /** Appends the entry that opens this node's term. */
     void appendNoOp() {
-        append(noOp.apply(term()));
+        append(entries.noOp(term()));
+    }
+
+    void appendConfiguration(Configuration next) {
+        append(entries.members(next, term()));
     }
 
     /** Cuts the entries from {@code index} on, which contradict the leader's (paper, 5.3). */
@@ -276,16 +291,18 @@ final class NodeState {
             countUncommitted(log.entry(at), -1);
         }
         log.truncateFrom(index);
+        members.onTruncate(index);
         durability.truncateFrom(now, index);
         truncatedFrom = truncatedFrom == 0 ? index : Math.min(truncatedFrom, index);
     }
 
     /** Has the journal put a verified snapshot in the place of the log; until that is done, the log stands still. */
-    void startInstall(EntryId last) {
+    void startInstall(EntryId last, Configuration configuration) {
         if (last.index() <= commitIndex || log.holds(last)) {
             throw new IllegalStateException("snapshot of " + last + " for a log of " + log.last());
         }
         installing = last;
+        installingConfiguration = configuration;
         installSeq = durability.install(now, last, commitIndex);
     }
 
@@ -305,6 +322,8 @@ final class NodeState {
         EntryId last = installing;
         installing = null;
         log.reset(last);
+        members.onInstall(installingConfiguration);
+        installingConfiguration = null;
         commitIndex = last.index();
         uncommittedBytes = 0;
         uncommittedMemoryBytes = 0;
@@ -353,6 +372,7 @@ final class NodeState {
             bytes += entry.memoryBytes();
             output.committed.add(entry);
         }
+        members.onCommit(commitIndex);
         if (bytes > 0 && appliedIndex != NOT_TOLD) {
             unapplied.onCommit(index, bytes);
         }
@@ -407,10 +427,11 @@ final class NodeState {
         durability.send(to, message, output);
     }
 
-    void sendToPeers(Message message) {
-        for (int voter : parameters.voters()) {
-            if (voter != self()) {
-                send(voter, message);
+    /** Sends to those of the nodes that are not this one. */
+    void sendToAll(Collection<Integer> nodes, Message message) {
+        for (int other : nodes) {
+            if (other != self()) {
+                send(other, message);
             }
         }
     }

@@ -25,6 +25,8 @@ public enum Outcome {
     BEHIND,
     /** Certainly not done: the node that was to lead is not a member. */
     TARGET_UNKNOWN,
+    /** Certainly not done: the node that was to lead is a learner, or is being removed. */
+    TARGET_NOT_VOTER,
     /** Certainly not done: the node that was to lead, or every follower, has not answered of late. */
     TARGET_SILENT,
     /** Certainly not done: the node that was to lead lacks more than it can be sent at once. */

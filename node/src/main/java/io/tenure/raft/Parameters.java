@@ -1,12 +1,11 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.ClockDrift;
-import java.util.List;
 
 /**
  * What the core is told once. Checked by the settings, which explain; here a wrong value is a bug.
  *
- * @param voters ids of all members, this node's among them
+ * @param founding the configuration until the log has one; a node that joined later is not in it
  * @param timing what timing begins with; the lease travels in messages and may differ between nodes
  * @param adaptiveTiming whether timing then fits the measured round trips
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
@@ -22,7 +21,7 @@ import java.util.List;
  */
 public record Parameters(
         int nodeId,
-        List<Integer> voters,
+        Configuration founding,
         Timing timing,
         boolean adaptiveTiming,
         ClockDrift clockDrift,
@@ -42,10 +41,6 @@ public record Parameters(
     public static final int SENT_MAX = 8192;
 
     public Parameters {
-        voters = List.copyOf(voters);
-        if (!voters.contains(nodeId)) {
-            throw new IllegalArgumentException("node " + nodeId + " is not among the voters " + voters);
-        }
         if (timing.electionTimeoutMinNanos() <= 0
                 || timing.electionTimeoutMaxNanos() <= timing.electionTimeoutMinNanos()) {
             throw new IllegalArgumentException("election timeout must be a range");
@@ -59,7 +54,7 @@ public record Parameters(
     public Parameters withSentMax(int messages) {
         return new Parameters(
                 nodeId,
-                voters,
+                founding,
                 timing,
                 adaptiveTiming,
                 clockDrift,
@@ -75,10 +70,10 @@ public record Parameters(
     }
 
     /** The same limits for a node of another cluster, whose timing stays as it is. */
-    public Parameters with(int otherNodeId, List<Integer> otherVoters, Timing otherTiming) {
+    public Parameters with(int otherNodeId, Configuration otherFounding, Timing otherTiming) {
         return new Parameters(
                 otherNodeId,
-                otherVoters,
+                otherFounding,
                 otherTiming,
                 false,
                 clockDrift,
@@ -91,15 +86,5 @@ public record Parameters(
                 snapshotBytesPerSecondMax,
                 limboKeysMax,
                 sentMax);
-    }
-
-    /** Position of a node among the voters, or -1. */
-    int slotOf(int node) {
-        for (int slot = 0; slot < voters.size(); slot++) {
-            if (voters.get(slot) == node) {
-                return slot;
-            }
-        }
-        return -1;
     }
 }

@@ -1,7 +1,7 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.LeaderLease;
 import java.util.ArrayDeque;
-import java.util.List;
 
 /**
  * What the leader believes of one follower (paper, figure 2: nextIndex, matchIndex) and how it sends to it: one message at a
@@ -13,7 +13,10 @@ final class Progress {
     private record Inflight(long lastIndex, long bytes) {}
 
     final int peer;
-    final int slot;
+
+    /** Its position in the leader's newest configuration. */
+    int slot;
+
     private final long inflightBytesMax;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;
@@ -45,24 +48,19 @@ final class Progress {
     /** The follower's number of what was heard of it last; 0 if it had none. */
     private long stamp;
 
+    /** Of a learner: the end of the leader's log at some moment, which it has yet to reach, and that moment. */
+    private long goalIndex;
+
+    private long goalNanos = LeaderLease.NEVER;
+
+    /** Of a learner: it has all that the leader's log had at this time. */
+    private long caughtUpNanos = LeaderLease.NEVER;
+
     Progress(int peer, int slot, long nextIndex, long inflightBytesMax) {
         this.peer = peer;
         this.slot = slot;
         this.nextIndex = nextIndex;
         this.inflightBytesMax = inflightBytesMax;
-    }
-
-    /** One for each voter but this node, all to be asked first about the entry before {@code nextIndex}. */
-    static Progress[] ofFollowers(Parameters parameters, long nextIndex) {
-        List<Integer> voters = parameters.voters();
-        Progress[] followers = new Progress[voters.size() - 1];
-        int count = 0;
-        for (int slot = 0; slot < voters.size(); slot++) {
-            if (voters.get(slot) != parameters.nodeId()) {
-                followers[count++] = new Progress(voters.get(slot), slot, nextIndex, parameters.inflightBytesMax());
-            }
-        }
-        return followers;
     }
 
     /** Durable on the follower and equal to this log, up to here. */
@@ -257,6 +255,20 @@ final class Progress {
         if (!probing || index < nextIndex) {
             probeFrom(Math.min(nextIndex, index));
         }
+    }
+
+    /** Measures in time how far a learner is behind, after each of its acknowledgements (thesis, 4.2.1). */
+    void measureLag(long now, long lastIndex) {
+        if (matchIndex >= goalIndex) {
+            caughtUpNanos = matchIndex >= lastIndex ? now : goalNanos;
+            goalIndex = lastIndex;
+            goalNanos = now;
+        }
+    }
+
+    /** Whether this learner has all that the leader's log had at that time. */
+    boolean wasCaughtUpSince(long sinceNanos) {
+        return caughtUpNanos != LeaderLease.NEVER && caughtUpNanos - sinceNanos >= 0 && sending == null;
     }
 
     /** What was in flight may be lost. */

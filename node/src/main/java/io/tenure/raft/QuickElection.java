@@ -1,5 +1,6 @@
 package io.tenure.raft;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -11,14 +12,16 @@ final class QuickElection {
     private static final long SPREAD_NANOS = 30 * Timing.NANOS_PER_MILLI;
     private static final int CANDIDACIES_MAX = 8;
 
-    private final Parameters parameters;
+    private final int self;
+    private final ConfigurationLog members;
     private final AdaptiveTiming timing;
     private final RandomGenerator random;
     private int gone;
     private int candidaciesLeft;
 
-    QuickElection(Parameters parameters, AdaptiveTiming timing, RandomGenerator random) {
-        this.parameters = parameters;
+    QuickElection(int self, ConfigurationLog members, AdaptiveTiming timing, RandomGenerator random) {
+        this.self = self;
+        this.members = members;
         this.timing = timing;
         this.random = random;
     }
@@ -35,8 +38,9 @@ final class QuickElection {
 
     /** When to stand: the survivors take turns, in the order of their ids, beginning after the one that is gone. */
     long drawFirstNanos() {
-        int nodes = parameters.voters().size();
-        int turn = Math.floorMod(parameters.slotOf(parameters.nodeId()) - parameters.slotOf(gone) - 1, nodes);
+        List<Integer> voters = members.newest().voters();
+        int nodes = voters.size();
+        int turn = Math.floorMod(voters.indexOf(self) - voters.indexOf(gone) - 1, nodes);
         long turnNanos = SPREAD_NANOS / Math.max(1, nodes - 1);
         return turn * turnNanos + random.nextLong(0, turnNanos / 2);
     }

@@ -3,7 +3,6 @@ package io.tenure.raft;
 import io.tenure.raft.lease.Lease;
 import io.tenure.raft.lease.Release;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -30,17 +29,12 @@ public final class Raft {
     /**
      * Starts as a follower, with what recovery found.
      *
-     * @param noOp makes the entry that opens a term, already encoded
      * @param random the only source of jitter
      * @param bootNanos now, on the clock of all later steps
      */
     public Raft(
-            Parameters parameters,
-            Recovered recovered,
-            LongFunction<Entry> noOp,
-            RandomGenerator random,
-            long bootNanos) {
-        node = new NodeState(parameters, recovered, noOp, random, bootNanos);
+            Parameters parameters, Recovered recovered, EntryFactory entries, RandomGenerator random, long bootNanos) {
+        node = new NodeState(parameters, recovered, entries, random, bootNanos);
         handover = new Handover(node);
         voter = new Voter(node);
         reads = new FollowerReads(node);
@@ -70,7 +64,14 @@ public final class Raft {
             onReadHere(read);
         } else if (input instanceof Input.Applied applied) {
             node.onApplied(applied);
-        } else if (input instanceof Input.Persisted persisted) {
+        } else {
+            onEvent(input);
+        }
+    }
+
+    /** Everything but messages and the requests of clients. */
+    private void onEvent(Input input) {
+        if (input instanceof Input.Persisted persisted) {
             onPersisted(persisted.seq());
         } else if (input instanceof Input.Fetched fetched) {
             if (role instanceof Leader leader) {
@@ -104,6 +105,12 @@ public final class Raft {
             handover.onTransfer(transfer, leading());
         } else if (input instanceof Input.Stop stop) {
             onStop(stop);
+        } else if (input instanceof Input.Reconfigure change) {
+            onReconfigure(change.next());
+        } else if (input instanceof Input.Administer administer) {
+            onAdminister(administer.entry());
+        } else if (input instanceof Input.Removed) {
+            onRemoved();
         } else {
             onTick();
         }
@@ -113,6 +120,7 @@ public final class Raft {
     public Output finishTurn() {
         if (role instanceof Leader leader) {
             leader.commit();
+            completeChange(leader);
             handover.proceed(leader);
             leader.replicate();
         }
@@ -171,6 +179,32 @@ public final class Raft {
     /** The followers as those that could take over; none if this node does not lead. */
     public List<Successor> successors() {
         return role instanceof Leader leader ? handover.successors(leader) : List.of();
+    }
+
+    /** The members as this node knows them. The instance changes only when they do. */
+    public MemberView members() {
+        return node.members.view(isSilent());
+    }
+
+    /** The newest configuration in the log, by which this node counts. */
+    public Configuration configuration() {
+        return node.configuration();
+    }
+
+    /**
+     * Why this leader would not append the configuration now; null if it would.
+     *
+     * @throws IllegalArgumentException if it is more than one joint step away from the committed one
+     */
+    public Obstacle obstacleTo(Configuration next) {
+        return handover.isUnderWay()
+                ? Obstacle.of(Obstacle.Kind.TRANSFER)
+                : new Reconfiguration(node, leading()).obstacleTo(next);
+    }
+
+    /** A member of {@link #configuration}, as this leader sees it. */
+    public MemberHealth healthOf(int member) {
+        return leading().healthOf(member);
     }
 
     /** The next write for the journal, or null; order and completion as {@link Persist} says. */
@@ -263,7 +297,8 @@ public final class Raft {
     }
 
     private void onMessage(int from, Message message) {
-        if (from == node.self() || node.parameters.slotOf(from) < 0) {
+        // Membership is not checked: the sender may be a member by a configuration that this node has yet to receive.
+        if (from == node.self()) {
             throw new IllegalArgumentException("message from node " + from + ", which is no peer");
         }
         if (message instanceof Message.AppendEntry append) {
@@ -378,7 +413,7 @@ public final class Raft {
         adoptTerm(reply.term());
         if (reply.preVote()) {
             if (rejoining != null) {
-                rejoining.onAnswer(from, reply.requestTerm());
+                rejoining.onAnswer(from, reply);
             }
             voter.onPreVoteReply(from, reply);
             if (role instanceof Candidate candidate
@@ -431,11 +466,13 @@ public final class Raft {
     }
 
     /**
-     * Not with a stalled disk, on which no vote could be recorded, not before it could serve, not without knowing of earlier votes, and
+     * Only a voter stands. Not with a stalled disk, on which no vote could be recorded, not before it could serve, not without knowing of earlier votes, and
      * not on the way out.
      */
     private boolean mayStand() {
-        return node.isDiskOnTime()
+        return node.configuration().isVoter(node.self())
+                && !node.members.isRemoved()
+                && node.isDiskOnTime()
                 && !node.isInstalling()
                 && !node.isLagging()
                 && rejoining == null
@@ -498,7 +535,7 @@ public final class Raft {
     private void resign(Leader leader) {
         Release release = leader.release();
         stepDown(leader);
-        node.sendToPeers(new Message.LeaseRelease(node.term(), release));
+        node.sendToAll(node.configuration().ids(), new Message.LeaseRelease(node.term(), release));
     }
 
     /** The leadership of this node, or null. */
@@ -538,6 +575,9 @@ public final class Raft {
         }
         if (role instanceof Leader leader) {
             leader.onLinkUp(peer);
+        }
+        if (rejoining != null) {
+            rejoining.onLinkUp(peer);
         }
     }
 
@@ -612,6 +652,40 @@ public final class Raft {
             node.refuse(propose.ticket(), Outcome.BUSY);
         } else {
             leader.propose(propose.ticket(), propose.entry());
+        }
+    }
+
+    private void onReconfigure(Configuration next) {
+        if (role instanceof Leader leader && obstacleTo(next) == null) {
+            leader.reconfigure(next);
+        }
+    }
+
+    /** Any leader in the new half completes a joint configuration, whoever began it. An outgoing leader hands over instead. */
+    private void completeChange(Leader leader) {
+        Configuration joint = node.configuration();
+        if (!joint.isJoint() || handover.isUnderWay() || !new Reconfiguration(node, leader).mayLeaveJoint()) {
+            return;
+        }
+        if (joint.member(node.self()).isInNewHalf()) {
+            leader.reconfigure(joint.leaveJoint());
+        } else {
+            handover.onOutgoing(leader);
+        }
+    }
+
+    private void onAdminister(Entry entry) {
+        if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !handover.isUnderWay()) {
+            node.append(entry);
+        }
+    }
+
+    private void onRemoved() {
+        node.members.onRemoved();
+        if (role instanceof Leader leader) {
+            resign(leader);
+        } else if (role instanceof Candidate) {
+            role = new Follower(node);
         }
     }
 

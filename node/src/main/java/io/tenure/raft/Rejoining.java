@@ -1,8 +1,11 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Releases;
-import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A node that has lost its files, or whose operator has it begin anew: it may have voted, promised leases and acknowledged
@@ -36,6 +39,10 @@ import java.util.Set;
  * <p><em>Forgotten promises.</em> No vote is given until the longest lease that any member may ask for would be over, counted
  * from boot on this node's clock: the promise was made before that.
  *
+ * <p><em>Changed members.</em> The node may have voted for a member that its settings and its log do not list. So each answer reports the
+ * configurations in force, and "every other voter" means all voters and learners of the newest that any peer has reported. Whoever
+ * committed a later one needed a majority of those, so one of them reports it.
+ *
  * <p>A restart in between begins anew; what was promised meanwhile is shorter. Confined to the core's thread.
  */
 final class Rejoining {
@@ -43,7 +50,14 @@ final class Rejoining {
 
     private final NodeState node;
     private final long promisesEndNanos;
-    private final Set<Integer> silent;
+
+    /** The configurations that each peer has reported with its latest answer, the newest last. */
+    private final Map<Integer, List<Configuration>> answers = new TreeMap<>();
+
+    /** Peers that have connected. They may be the only ones left that this node can ask. */
+    private final Set<Integer> connected = new TreeSet<>();
+
+    private boolean isSilent = true;
     /** What this life asks for; an answer to a former one, which may still be under way, tells nothing of what that one did. */
     private final long questionTerm;
 
@@ -59,15 +73,13 @@ final class Rejoining {
                 + node.parameters
                         .clockDrift()
                         .surelyPassedNanos(node.hardState().leasePromisedMillisMax());
-        this.silent = new HashSet<>(node.parameters.voters());
-        silent.remove(node.self());
         questionTerm = node.term() + 1;
         askDueNanos = node.now;
     }
 
     /** Whether leaders get no answer yet: someone has not told its term since this boot. */
     boolean isSilent() {
-        return !silent.isEmpty();
+        return isSilent;
     }
 
     /** When to call {@link #onTick}. */
@@ -76,18 +88,17 @@ final class Rejoining {
     }
 
     /**
-     * Asks those who have not told their terms: any answer to a pre-vote tells it. With an empty log it is not taken for one who
-     * stands, to whom others would give way. While there is no leader it asks all: there may never have been one, and then the others
+     * Asks the peers for their terms, again and again, as the members may change: any answer to a pre-vote tells it. With an empty log it is not taken for one who
+     * stands, to whom others would give way. It goes on while there is no leader: there may never have been one, and then the others
      * wait to hear that this node knows of no data ({@link Bootstrap}).
      */
     void onTick() {
         if (asks() && node.now - askDueNanos >= 0) {
             askDueNanos = node.now + node.drawElectionTimeoutNanos();
-            for (int peer : node.parameters.voters()) {
-                if (peer != node.self() && (!isSilent() || silent.contains(peer))) {
-                    node.send(peer, new Message.RequestVote(questionTerm, true, EntryId.NONE));
-                }
-            }
+            Set<Integer> peers =
+                    new TreeSet<>(node.members.view(isSilent).contacts().keySet());
+            peers.addAll(connected);
+            node.sendToAll(peers, new Message.RequestVote(questionTerm, true, EntryId.NONE));
         }
     }
 
@@ -96,10 +107,32 @@ final class Rejoining {
     }
 
     /** A peer has answered, with its real term, which this node has adopted if it is later. */
-    void onAnswer(int peer, long requestTerm) {
-        if (requestTerm == questionTerm) {
-            silent.remove(peer);
+    void onAnswer(int peer, Message.RequestVoteReply reply) {
+        if (!isSilent || reply.requestTerm() != questionTerm) {
+            return;
         }
+        answers.put(
+                peer, reply.configurations().isEmpty() ? List.of(node.parameters.founding()) : reply.configurations());
+        List<Configuration> inForce =
+                answers.values().stream().reduce(Rejoining::newer).orElseThrow();
+        inForce.forEach(node.members::addHint);
+        Set<Integer> awaited = ConfigurationLog.everyone(inForce);
+        awaited.remove(node.self());
+        // A node that is a quorum by itself may have committed changes that nobody else knows of.
+        Configuration newest = inForce.get(inForce.size() - 1);
+        boolean wasAlone = newest.idsOf(Member::isInNewHalf).equals(List.of(node.self()));
+        isSilent = wasAlone || !answers.keySet().containsAll(awaited);
+    }
+
+    /** Of two reports of the same configuration, the one that knows it to be committed is newer. */
+    private static List<Configuration> newer(List<Configuration> one, List<Configuration> other) {
+        Configuration ofOne = one.get(one.size() - 1);
+        Configuration ofOther = other.get(other.size() - 1);
+        return ofOther.isNewerThan(ofOne) || (!ofOne.isNewerThan(ofOther) && other.size() < one.size()) ? other : one;
+    }
+
+    void onLinkUp(int peer) {
+        connected.add(peer);
     }
 
     /**

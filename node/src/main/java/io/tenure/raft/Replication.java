@@ -64,7 +64,7 @@ final class Replication {
     boolean replicate(Progress follower) {
         sendSnapshot(follower);
         if (follower.isDiskFull()) {
-            return replicateNoOps(follower);
+            return replicateToFullDisk(follower);
         }
         boolean sent = false;
         while (follower.nextIndex() <= node.log.lastIndex() && follower.maySend()) {
@@ -95,10 +95,10 @@ final class Replication {
     }
 
     /** All that a follower takes while its disk is full; whether anything was sent. */
-    private boolean replicateNoOps(Progress follower) {
+    private boolean replicateToFullDisk(Progress follower) {
         long first = follower.nextIndex();
         boolean inWindow = first >= node.log.firstInWindow() && first <= node.log.lastIndex();
-        if (!inWindow || !follower.maySend() || node.log.entry(first).kind() != Entry.Kind.NO_OP) {
+        if (!inWindow || !follower.maySend() || !node.log.entry(first).usesDiskReserve()) {
             return false;
         }
         send(follower, List.of(node.log.entry(first)));

@@ -1,5 +1,6 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.LeaderLease;
 import java.util.Arrays;
 
 /**
@@ -17,16 +18,34 @@ final class RoundTrips {
     /** Before the newest sample. Slow answers make for rare heartbeats, so by their number alone they would count for minutes. */
     private static final long AGE_NANOS_MAX = 16_000 * Timing.NANOS_PER_MILLI;
 
-    private final long[][] samples;
-    private final long[] count;
-    private final long[] sampledNanos;
-    private final long[][] answeredNanos;
+    private long[][] samples;
+    private long[] count;
+    private long[] sampledNanos;
+    private long[][] answeredNanos;
 
     RoundTrips(int voters) {
         samples = new long[voters][SAMPLES_MAX];
         count = new long[voters];
         sampledNanos = new long[voters];
         answeredNanos = new long[voters][SAMPLES_MAX];
+    }
+
+    /** Keeps the samples of the members that stay; {@code oldSlots} is from {@link Configuration#slotsIn}. */
+    void reconfigure(int[] oldSlots) {
+        RoundTrips next = new RoundTrips(oldSlots.length);
+        for (int slot = 0; slot < oldSlots.length; slot++) {
+            int old = oldSlots[slot];
+            if (old >= 0) {
+                next.samples[slot] = samples[old];
+                next.count[slot] = count[old];
+                next.sampledNanos[slot] = sampledNanos[old];
+                next.answeredNanos[slot] = answeredNanos[old];
+            }
+        }
+        samples = next.samples;
+        count = next.count;
+        sampledNanos = next.sampledNanos;
+        answeredNanos = next.answeredNanos;
     }
 
     /**
@@ -46,6 +65,11 @@ final class RoundTrips {
         count[slot]++;
         answeredNanos[slot][placeOf(slot, 0)] = now;
         samples[slot][placeOf(slot, 0)] = now - sentNanos;
+    }
+
+    /** When the newest message was sent that was sampled for this member, or {@link LeaderLease#NEVER}. */
+    long lastSampledNanos(int slot) {
+        return count[slot] == 0 ? LeaderLease.NEVER : sampledNanos[slot];
     }
 
     /** Where the sample lies after which so many have come. */

@@ -113,6 +113,10 @@ final class SnapshotSending {
         return stored;
     }
 
+    long totalBytes() {
+        return totalBytes;
+    }
+
     /** Whether all of it has been sent, and pieces do arrive: the follower has yet to look through it and put it in its place. */
     boolean isSent() {
         return stored > 0 && offset == totalBytes;

@@ -43,7 +43,19 @@ final class Voter {
                 && !node.isRejoining()
                 && request.term() > node.term()
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
-        node.send(from, new Message.RequestVoteReply(node.term(), true, wouldVote, request.term(), List.of()));
+        // A rejoining node asks with an empty log, and must learn whom else it has to ask.
+        // The founding configuration is left out: the first change only adds learners or keeps its voters in the old
+        // half.
+        boolean reportsMembers = request.last().equals(EntryId.NONE);
+        List<Configuration> members = reportsMembers
+                ? node.members.inForce().stream()
+                        .filter(each -> !each.isFounding())
+                        .toList()
+                : List.of();
+        node.send(
+                from,
+                new Message.RequestVoteReply(
+                        node.term(), true, wouldVote, request.term(), List.of(), TimeReading.ZERO, members));
         return wouldVote;
     }
 

@@ -19,6 +19,7 @@ import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.SessionTag;
@@ -186,7 +187,7 @@ final class ClientTransactions {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else {
             switchTickets.add(ticket);
-            step.accept(new Input.Propose(ticket, LineEncoder.formatSwitch(raft.currentTerm())));
+            step.accept(new Input.Propose(ticket, LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
         }
     }
 

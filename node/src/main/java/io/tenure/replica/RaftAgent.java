@@ -24,6 +24,8 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.dump.NodeListener;
+import io.tenure.replica.members.MemberPublisher;
+import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
@@ -41,6 +43,9 @@ final class RaftAgent implements Stage {
     /** The state outside the core that the agent reads, or keeps in step with the log. */
     record State(StateMachine store, SessionTable sessions, SnapshotSchedule snapshots, Published published) {}
 
+    /** The parts that list, change and publish the members, and choose the leader among them. */
+    record Members(MemberRequests requests, MemberPublisher publisher, LeaderPlacement placement) {}
+
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_A_TURN = 4096;
 
@@ -55,6 +60,7 @@ final class RaftAgent implements Stage {
     private final Published published;
     private final NodeListener listener;
     private final SnapshotSchedule snapshots;
+    private final Members members;
     private final LeaderPlacement placement;
     private final RaftMeter meter;
 
@@ -90,7 +96,7 @@ final class RaftAgent implements Stage {
     RaftAgent(
             Raft raft,
             State state,
-            LeaderPlacement placement,
+            Members members,
             TransactionRules rules,
             Clock clock,
             RaftQueues queues,
@@ -98,7 +104,8 @@ final class RaftAgent implements Stage {
         this.snapshots = state.snapshots();
         this.store = state.store();
         this.published = state.published();
-        this.placement = placement;
+        this.members = members;
+        this.placement = members.placement();
         this.raft = raft;
         this.sessions = state.sessions();
         this.clock = clock;
@@ -108,12 +115,12 @@ final class RaftAgent implements Stage {
         meter = new RaftMeter(
                 raft,
                 rules.self(),
-                rules.members(),
                 placement.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
+        publishMembers();
         publishStatus();
     }
 
@@ -157,6 +164,7 @@ final class RaftAgent implements Stage {
         inputs.clear();
         tickIfDue(); // First of all: who has just woken from a pause may lead no more, and must not take writes in.
         takeRequests();
+        takeMemberRequests();
         tickIfDue();
         Input.Transfer transfer = placement.turn(now, raft);
         if (transfer != null) {
@@ -177,7 +185,10 @@ final class RaftAgent implements Stage {
 
     /** Whether a turn has work right away; a consumer that is full wakes this stage when it has space again. */
     private boolean somethingWaits() {
-        boolean clientsWait = (!queues.clients().requests().isEmpty() || requests.hasUnfinished()) && takesRequests();
+        boolean clientsWait = (!queues.clients().requests().isEmpty()
+                        || !queues.clients().members().isEmpty()
+                        || requests.hasUnfinished())
+                && takesRequests();
         return clientsWait
                 || !inputs.isEmpty()
                 || !queues.peers().isEmpty()
@@ -295,6 +306,16 @@ final class RaftAgent implements Stage {
         }
     }
 
+    private void takeMemberRequests() {
+        if (!queues.clients().members().isEmpty() && takesRequests()) {
+            queues.clients()
+                    .members()
+                    .drain(
+                            call -> replies.add(members.requests().serve(call, this::step)),
+                            RaftQueues.MEMBER_CALLS_MAX);
+        }
+    }
+
     private boolean takesRequests() {
         return !raft.holdsRequests()
                 && queues.applier().hasRoom()
@@ -304,6 +325,7 @@ final class RaftAgent implements Stage {
 
     private void handOver(Output output) {
         publishLease();
+        publishMembers();
         publishStatus();
         meter.endTurn(now, publishedLease, output);
         for (Event event : output.events()) {
@@ -349,15 +371,15 @@ final class RaftAgent implements Stage {
         }
     }
 
-    private void logAwaited(List<Integer> members) {
+    private void logAwaited(List<Integer> silent) {
         awaitedTimes++;
-        if (awaitedTimes >= AWAITED_TIMES_MIN && !members.equals(awaited)) {
-            awaited = members;
+        if (awaitedTimes >= AWAITED_TIMES_MIN && !silent.equals(awaited)) {
+            awaited = silent;
             LOGGER.warn(
                     "no leader yet: this node has no data, and members {} have not responded. Start them,"
                             + " because they may have data. If one of them has never stored any, you can instead stop"
                             + " this node, run \"tenure begin --conf FILE --without ID\", and start it again",
-                    members);
+                    silent);
         }
     }
 
@@ -369,6 +391,12 @@ final class RaftAgent implements Stage {
             published.lease.set(lease);
         }
         published.freshness.set(raft.freshness());
+    }
+
+    private void publishMembers() {
+        if (members.publisher().publish(raft.members())) {
+            placement.follow(raft.configuration());
+        }
     }
 
     private void publishStatus() {

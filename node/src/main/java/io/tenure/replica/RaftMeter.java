@@ -1,5 +1,7 @@
 package io.tenure.replica;
 
+import io.tenure.model.CountsByNode;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -7,7 +9,6 @@ import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
-import io.tenure.raft.lease.Quorum;
 import io.tenure.stage.LatencyHistogram;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -33,13 +34,15 @@ public final class RaftMeter {
     private final Raft raft;
     private final CommitTimer timer;
     private final int self;
-    private final int[] members;
     private final SortedMap<Integer, LatencyHistogram> roundTrips;
 
-    // By place among the members.
-    private final long[] durableIndexes;
-    private final long[] commitsClosed;
-    private final long[] sendFailures;
+    private final CountsByNode commitsClosed = new CountsByNode();
+    private final CountsByNode sendFailures = new CountsByNode();
+
+    /** By slot in {@link #configuration}. */
+    private long[] durableIndexes = {};
+
+    private Configuration configuration;
 
     private final Map<Gap, long[]> leaseGaps = new EnumMap<>(Gap.class);
     private final LatencyHistogram lateness = new LatencyHistogram();
@@ -55,20 +58,11 @@ public final class RaftMeter {
     private long waitsSinceNanos;
     private volatile boolean isRejoining;
 
-    RaftMeter(
-            Raft raft,
-            int self,
-            List<Integer> members,
-            SortedMap<Integer, LatencyHistogram> roundTrips,
-            CommitTimer timer) {
+    RaftMeter(Raft raft, int self, SortedMap<Integer, LatencyHistogram> roundTrips, CommitTimer timer) {
         this.timer = timer;
         this.raft = raft;
         this.self = self;
-        this.members = members.stream().mapToInt(Integer::intValue).sorted().toArray();
         this.roundTrips = roundTrips;
-        durableIndexes = new long[members.size()];
-        commitsClosed = new long[members.size()];
-        sendFailures = new long[members.size()];
         for (Gap gap : Gap.values()) {
             leaseGaps.put(gap, new long[1]);
         }
@@ -102,31 +96,25 @@ public final class RaftMeter {
     }
 
     private void onDurable(int member, long index) {
-        int place = place(member);
-        if (index <= durableIndexes[place]) {
+        if (!raft.configuration().equals(configuration)) {
+            configuration = raft.configuration();
+            durableIndexes = new long[configuration.members().size()];
+        }
+        int slot = configuration.slotOf(member);
+        if (slot < 0 || index <= durableIndexes[slot]) {
             return;
         }
-        durableIndexes[place] = index;
-        long before = majorityIndex;
-        for (long candidate : durableIndexes) {
-            majorityIndex = candidate > majorityIndex && isOnMajority(candidate) ? candidate : majorityIndex;
-        }
-        if (majorityIndex > before) {
-            commitsClosed[place]++;
+        durableIndexes[slot] = index;
+        long reached = configuration.quorum().reached(durableIndexes);
+        if (reached > majorityIndex) {
+            majorityIndex = reached;
+            commitsClosed.increment(member);
             timer.onMajority(member, majorityIndex);
         }
     }
 
-    private boolean isOnMajority(long index) {
-        int holders = 0;
-        for (long durable : durableIndexes) {
-            holders += durable >= index ? 1 : 0;
-        }
-        return holders >= Quorum.majority(members.length);
-    }
-
     void onNotSent(int peer, Message message) {
-        sendFailures[place(peer)]++;
+        sendFailures.increment(peer);
         heartbeatFailures += message instanceof Message.AppendEntry append
                         && append.entries().isEmpty()
                 ? 1
@@ -179,16 +167,12 @@ public final class RaftMeter {
         return false;
     }
 
-    private int place(int member) {
-        return Arrays.binarySearch(members, member);
-    }
-
     public long commitsClosedBy(int member) {
-        return commitsClosed[place(member)];
+        return commitsClosed.of(member);
     }
 
     public long sendFailuresTo(int peer) {
-        return sendFailures[place(peer)];
+        return sendFailures.of(peer);
     }
 
     public long heartbeatFailures() {

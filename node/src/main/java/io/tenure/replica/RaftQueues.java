@@ -25,6 +25,7 @@ record RaftQueues(
     static final int PEER_MESSAGES_MAX = 512;
 
     static final int EVENTS_MAX = 256;
+    static final int MEMBER_CALLS_MAX = 16;
 
     /** The Raft agent adds one batch in each turn. */
     static final int APPLY_BATCHES_MAX = 1024;

@@ -80,7 +80,7 @@ final class Replay implements JournalVisitor {
         sessions.reset(header);
         snapshotTime = TimeReading.of(header.last().term(), header.timeMillis());
         store.startLoad();
-        store.loadSwitch(header.switchIndex());
+        store.loadHeader(header);
         snapshotIndex = header.last().index();
     }
 

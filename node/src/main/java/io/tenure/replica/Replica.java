@@ -21,12 +21,13 @@ import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Recovered;
+import io.tenure.replica.members.MemberPublisher;
+import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeup;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.wal.RecoveredState;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class Replica {
     public Replica(Settings settings, Dependencies dependencies) {
         Inbox<Response> responses = new Inbox<>(RaftQueues.RESPONSES_MAX, wakeups.gateway, wakeups.raft);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, wakeups.applier, wakeups.raft);
-        storage = new ReplicaStorage(settings, dependencies, wakeups, events, batches, responses);
+        storage = new ReplicaStorage(settings, dependencies, wakeups, published, events, batches, responses);
         RecoveredState recovery = storage.journal.recovery();
         identity = new NodeIdentity(
                 settings.clusterId(),
@@ -69,8 +70,8 @@ public final class Replica {
                 recovery.bootCount(),
                 dependencies.random().nextLong(1, Long.MAX_VALUE),
                 recovery.hardState().rejoining());
-        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), settings.addresses(Settings.Member::client));
-        PeerInbox peers = new PeerInbox(settings.peerIds(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
+        cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published.members::get);
+        PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
         PeerSender sender = dependencies.links().connect(identity, storage.newKnownPeers(), peers, this::offerOptional);
         ClientQueues clients = new ClientQueues(
                 new ClientRing(
@@ -81,7 +82,8 @@ public final class Replica {
                 responses,
                 storage.history,
                 new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, () -> {}), // The response that follows wakes the gateway.
-                storage.backupReads);
+                storage.backupReads,
+                new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft));
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
         gateway = newGateway(settings, dependencies.clock(), clients, sender);
@@ -91,22 +93,37 @@ public final class Replica {
         Clock clock = dependencies.clock();
         RecoveredState recovery = storage.journal.recovery();
         Raft raft = new Raft(
-                settings.toParameters().withSentMax(dependencies.bounds().sentMax()),
+                settings.toParameters(storage.members.founding())
+                        .withSentMax(dependencies.bounds().sentMax()),
                 new Recovered(
                         recovery.hardState(),
                         recovery.commitIndex(),
                         recovery.log(),
-                        queues.log().time.wanted()),
-                LineEncoder::noOp,
+                        queues.log().time.wanted(),
+                        store().cluster().configuration(),
+                        storage.members.cached()),
+                LineEncoder.FOR_CORE,
                 dependencies.random(),
                 clock.nanoTime());
-        storage.emptyMembers.forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
+        storage.members.empty().forEach(peer -> raft.step(clock.nanoTime(), new Input.KnownEmpty(peer)));
         return new RaftAgent(
                 raft,
                 new RaftAgent.State(storage.store, storage.sessions, storage.schedule, published),
-                new LeaderPlacement(settings, published.placement),
+                new RaftAgent.Members(
+                        new MemberRequests(
+                                settings.nodeId(),
+                                raft,
+                                store(),
+                                storage.sessions,
+                                storage.formats,
+                                dependencies.random()),
+                        new MemberPublisher(settings.self().asVoter(), published, queues.sender(), wakeups.log),
+                        new LeaderPlacement(settings, published.placement)),
                 new TransactionRules(
-                        settings.limits().valueBytesMax(), settings.nodeId(), settings.memberIds(), storage.formats),
+                        settings.limits().valueBytesMax(),
+                        settings.nodeId(),
+                        storage.members.founding().ids(),
+                        storage.formats),
                 clock,
                 queues,
                 storage.dump);
@@ -137,7 +154,7 @@ public final class Replica {
         metrics.put("dataBytesMax", store::dataBytesMax);
         metrics.put("dumpErrors", storage.dump::errors);
         metrics.put("expiringKeys", store.deadlines()::size);
-        metrics.put("format", () -> store.switchIndex() > 0 ? Format.LATEST : Format.FIRST);
+        metrics.put("format", store::format);
         metrics.put("heldBytes", store::heldBytes);
         metrics.put("scrubPasses", storage.scrub::passes);
         long version = TenureVersion.toNumber(TenureVersion.current());

@@ -3,11 +3,14 @@ package io.tenure.replica;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
+import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.raft.HardState;
+import io.tenure.raft.MemberView;
+import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.MembersFile;
+import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.repair.LostMetadata;
@@ -31,27 +34,25 @@ public final class ReplicaRepair {
      * @throws io.tenure.storage.format.StorageException if peers can't help; the message says what to do
      */
     public ReplicaRepair(Settings settings, Dependencies dependencies, long lastIndex, Runnable done) {
-        new MembersFile(dependencies.disk(), settings.nodeFolder(), settings.nodeId())
-                .check(settings.memberIds(), settings.source().fileName());
+        MemberView members = StoredMembers.read(
+                        settings, StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId()))
+                .view();
+        List<Integer> peers = members.current().idsOf(member -> member.id() != settings.nodeId());
+        int count = peers.size() + 1;
         // Alone, it has nobody to break its word to.
-        HardState forgotten = settings.members().size() > 1
-                ? HardState.forgotten(dependencies.bounds().leaseMillisMax())
-                : HardState.INITIAL;
+        HardState forgotten =
+                count > 1 ? HardState.forgotten(dependencies.bounds().leaseMillisMax()) : HardState.INITIAL;
         Repair repair = Repair.open(
                 dependencies.disk(),
                 settings.nodeFolder(),
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
-                new LostMetadata(
-                        dependencies.random().nextLong(1, Long.MAX_VALUE),
-                        forgotten,
-                        settings.members().size() > 2,
-                        lastIndex));
-        if (settings.members().size() == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
+                new LostMetadata(dependencies.random().nextLong(1, Long.MAX_VALUE), forgotten, count > 2, lastIndex));
+        if (count == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
                     + ". This node is the only member, so no peer has an intact copy. " + StorageException.RESTORE);
         }
-        if (settings.members().size() > 1) {
+        if (count > 1) {
             forgetTime(settings, dependencies, repair);
         }
         NodeIdentity identity = new NodeIdentity(
@@ -61,14 +62,16 @@ public final class ReplicaRepair {
                 repair.bootCount(),
                 0,
                 repair.isRejoining());
-        KnownPeers known = new KnownPeers(List.of(), peers -> {}, settings.formatMax());
-        PeerInbox inbox = new PeerInbox(settings.peerIds(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
+        KnownPeers known = new KnownPeers(List.of(), changed -> {}, settings.formatMax());
+        PeerInbox inbox = new PeerInbox(peers, RaftQueues.PEER_MESSAGES_MAX, wakeup);
+        PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> wakeup.wake());
+        sender.follow(members);
         stage = new RepairStage(
                 repair,
-                settings.peerIds(),
+                peers,
                 dependencies.clock(),
                 inbox,
-                dependencies.links().connect(identity, known, inbox, event -> wakeup.wake()),
+                sender,
                 () -> dependencies.afterDisk().accept(done));
     }
 

@@ -13,6 +13,7 @@ import io.tenure.model.ApplyBatch;
 import io.tenure.model.BackupRead;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
+import io.tenure.model.Published;
 import io.tenure.model.Response;
 import io.tenure.model.SnapshotTask;
 import io.tenure.model.WrittenSnapshot;
@@ -20,6 +21,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.replica.backup.BackupStage;
 import io.tenure.replica.dump.DumpWriter;
+import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
@@ -32,7 +34,6 @@ import io.tenure.storage.wal.RecoveredState;
 import io.tenure.storage.wal.Scrub;
 import java.io.IOException;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -55,15 +56,14 @@ final class ReplicaStorage {
     private final Settings settings;
     private final Dependencies dependencies;
     private final Wakeups wakeups;
+    private final Published published;
     private final StateFiles files;
     private final AtomicLong abandonedSnapshots = new AtomicLong();
     private final Inbox<WrittenSnapshot> writtenSnapshots;
     private final AtomicReference<List<KnownPeer>> seenPeers = new AtomicReference<>();
     private final AtomicReference<List<KnownPeer>> storedPeers = new AtomicReference<>();
 
-    /** Members that the operator has declared empty, with {@code tenure begin}. */
-    final SortedSet<Integer> emptyMembers;
-
+    final StoredMembers members;
     final MemberFormats formats;
     final StateMachine store;
     final SessionTable sessions;
@@ -83,17 +83,18 @@ final class ReplicaStorage {
             Settings settings,
             Dependencies dependencies,
             Wakeups wakeups,
+            Published published,
             Inbox<Input> events,
             Inbox<ApplyBatch> batches,
             Inbox<Response> responses) {
         this.settings = settings;
         this.dependencies = dependencies;
         this.wakeups = wakeups;
+        this.published = published;
         SettingsLimits limits = settings.limits();
         MemoryBounds memory = dependencies.bounds().memory();
         files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
-        emptyMembers =
-                files.members().hold(settings.memberIds(), settings.source().fileName());
+        members = StoredMembers.open(settings, files);
         formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
         store = new StateMachine(memory);
         dump = newDump();
@@ -105,6 +106,9 @@ final class ReplicaStorage {
 
         Replay replay = new Replay(sessions, store, applier, dependencies.background());
         journal = replay.openJournal(settings, dependencies);
+        if (files.configuration().exists()) {
+            files.members().learn(members.founding().founders());
+        }
         RecoveredState recovery = journal.recovery();
         sessions.onTagsLost(Math.min(recovery.tagsLostUpTo(), recovery.log().lastIndex()));
         seenPeers.set(recovery.peers());
@@ -112,10 +116,10 @@ final class ReplicaStorage {
         queues = new LogQueues(
                 wakeups, files.time().read(replay.time(recovery.log().last().term())));
         queues.commitIndex.set(recovery.commitIndex());
-        List<Integer> ids = settings.memberIds();
+        List<Integer> ids = members.view().current().ids();
         schedule = new SnapshotSchedule(
                 settings.snapshots().everyLogBytes(),
-                SnapshotSchedule.lateShare(ids.indexOf(settings.nodeId()), ids.size()),
+                SnapshotSchedule.lateShare(Math.max(0, ids.indexOf(settings.nodeId())), ids.size()),
                 recovery.snapshot(),
                 journal.snapshotBytes(),
                 replay.committedBytes());
@@ -188,7 +192,9 @@ final class ReplicaStorage {
                         queues.repairs,
                         afterDisk(queues.repairs::answer),
                         formats,
-                        files.formats()),
+                        files.formats(),
+                        published.members::get,
+                        files.configuration()),
                 new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
                 new DiskWatch(
                         dependencies.disk(),

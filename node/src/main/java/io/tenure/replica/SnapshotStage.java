@@ -234,7 +234,7 @@ final class SnapshotStage implements Stage {
                     null);
         }
         loading = null;
-        store.loadSwitch(header.switchIndex());
+        store.loadHeader(header);
         filling.finishLoad(header.last().index());
         filling.finish();
         applierWakeup.wake();

@@ -5,12 +5,12 @@ import io.tenure.storage.entry.Format;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The transaction limits and formats that the members allow. {@code members} includes {@code self}. */
+/** The transaction limits and formats that the members allow. {@code members} are the founding ones, as none change before format 3. */
 record TransactionRules(int valueBytesMax, int self, List<Integer> members, MemberFormats formats) {
-    /** Why the log may not switch to the latest format, for a client; null if it may. */
+    /** Why the log may not switch to format 2, for a client; null if it may. */
     String objectionToSwitch() {
         List<Integer> behind =
-                members.stream().filter(id -> allowedBy(id) < Format.LATEST).toList();
+                members.stream().filter(id -> allowedBy(id) < Format.SECOND).toList();
         if (behind.isEmpty()) {
             return null;
         }

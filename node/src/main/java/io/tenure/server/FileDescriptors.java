@@ -3,6 +3,7 @@ package io.tenure.server;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.tenure.api.http.HttpPort;
 import io.tenure.config.Settings;
+import io.tenure.raft.Configuration;
 import io.tenure.replica.backup.BackupStage;
 import io.tenure.transport.client.ClientServerLimits;
 import io.tenure.transport.peer.PeerServer;
@@ -24,7 +25,7 @@ final class FileDescriptors {
     static int connectionsMax(Settings settings, boolean tells) {
         int wanted = settings.limits().connectionsMax();
         int listeners = settings.listeners();
-        int members = settings.members().size();
+        int members = Configuration.MEMBERS_MAX;
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         if (!(system instanceof UnixOperatingSystemMXBean unix)) {
             return wanted;
@@ -48,7 +49,7 @@ final class FileDescriptors {
 
     /** The same, with what the system says. One client may always connect, to see what is wrong. */
     static long connectionsMax(int wanted, int members, long limit, long open) {
-        int peers = PeerServer.openMax(members) + members;
+        int peers = PeerServer.OPEN_MAX + members;
         long left = limit - open - FILES_MAX - peers - ClientServerLimits.REFUSALS_MAX;
         return Math.max(1, Math.min(wanted, left));
     }

@@ -37,6 +37,9 @@ public final class TenureNode implements NodeProcess {
     /** Each attempt reads the whole log, so the pause is at least this many times as long as the attempt. */
     private static final int RETRY_PAUSE_SHARE = 4;
 
+    /** Host names that are resolved at the same time. A name server that hangs for one peer must not hold up the others. */
+    private static final int RESOLVER_THREADS = 4;
+
     private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Settings settings;
@@ -88,8 +91,7 @@ public final class TenureNode implements NodeProcess {
      * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
      */
     public static TenureNode start(Settings settings) {
-        return start(new TenureNode(
-                settings, new ProcessResources(1, settings.peerIds().size()), true));
+        return start(new TenureNode(settings, new ProcessResources(1, RESOLVER_THREADS), true));
     }
 
     /** Like {@link #start(Settings)}, for a node that shares a process. The caller closes {@code process}. */

@@ -24,8 +24,10 @@ public final class HandshakeValidator {
      */
     public HelloReply validatePeer(Hello hello, Membership membership, int revisionBefore) {
         String wrong = wrongWithPeer(hello, membership, revisionBefore);
-        return (wrong == null ? accept() : refuse(wrong))
-                .addAllMembers(membership.members())
+        boolean isRemoved = wrong != null && wrong.equals(removed(hello.getNodeId()));
+        return membership
+                .addTo(wrong == null ? accept() : refuse(wrong))
+                .setRemoved(isRemoved)
                 .setFormatRead(Format.LATEST)
                 .setFormatAllowed(membership.known().formats().own())
                 .build();
@@ -53,7 +55,11 @@ public final class HandshakeValidator {
         if (reply.getNodeId() != target) {
             return "it is node " + reply.getNodeId() + ", not node " + target;
         }
-        String otherMembers = membership.objectionTo(target, reply.getMembersList());
+        String otherMembers = membership.objectionToUid(target, reply.getClusterUid());
+        if (otherMembers == null) {
+            otherMembers = membership.objectionToFounders(
+                    target, reply.getMembersList(), reply.getConfigurationIndex() > 0, reply.getRejoining());
+        }
         if (otherMembers != null) {
             return otherMembers;
         }
@@ -77,16 +83,20 @@ public final class HandshakeValidator {
             return otherCluster(hello);
         }
         int from = hello.getNodeId();
-        String otherMembers = membership.objectionTo(from, hello.getMembersList());
+        String otherMembers = membership.objectionToUid(from, hello.getClusterUid());
+        if (otherMembers == null) {
+            otherMembers = membership.objectionToFounders(
+                    from, hello.getMembersList(), hello.getConfigurationIndex() > 0, hello.getRejoining());
+        }
         if (otherMembers != null) {
             return otherMembers;
         }
         if (from == self.nodeId()) {
             return "node id " + from + " is this node's own; each node needs a different nodeId";
         }
-        if (!membership.peerAddresses().containsKey(from)) {
-            return "node " + from + " is not a member; members are "
-                    + membership.peerAddresses().keySet();
+        String notMember = membership.isRemoved(from) ? removed(from) : membership.objectionToStranger(hello);
+        if (notMember != null) {
+            return notMember;
         }
         if (hello.getTargetNodeId() != self.nodeId()) {
             return "this is node " + self.nodeId() + ", not node " + hello.getTargetNodeId();
@@ -97,6 +107,10 @@ public final class HandshakeValidator {
                         new KnownPeer(from, hello.getIncarnation(), hello.getBootCount(), hello.getBootId()),
                         hello.getRejoining(),
                         revisionBefore);
+    }
+
+    private static String removed(int node) {
+        return "node " + node + " has been removed from the cluster";
     }
 
     private String wrongWithClient(Hello hello, String objection) {

@@ -126,7 +126,7 @@ final class SettingsTest {
         assertThat(settings.toParameters())
                 .isEqualTo(new Parameters(
                         7,
-                        List.of(7),
+                        settings.founding(List.of(7)),
                         new Timing(20_000_000, 200, 300_000_000, 301_000_000),
                         false,
                         new ClockDrift(0.1),
@@ -200,7 +200,9 @@ final class SettingsTest {
                 .replace("{id: 2, ", "{id: 2, region: us, priority: 1, ");
         Settings settings = Settings.parse("test.yaml", members + "placement: {preferredRegion: us}\n");
 
-        assertThat(settings.members().stream().map(settings.placement()::rank)).containsExactly(100, 101, 102);
+        assertThat(settings.members().stream()
+                        .map(member -> settings.placement().rank(member.region(), member.priority())))
+                .containsExactly(100, 101, 102);
         assertThat(settings.summary())
                 .contains("  node 0 (eu): peers 127.0.0.1:7100, clients 127.0.0.1:7200, priority 100\n")
                 .contains("\nleadership returns to a member in us that has been healthy for 10000 ms\n");

@@ -16,6 +16,7 @@ import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.Lease;
 import io.tenure.sim.Violation;
 import io.tenure.storage.entry.KeyValue;
+import io.tenure.storage.entry.LineEncoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -278,12 +279,12 @@ final class NodeRun {
         platter.forEach(log::append);
         raft = new Raft(
                 scope.parametersOf(id),
-                new Recovered(hardState, commitIndex, log, notedTime),
-                Entries::noOp,
+                new Recovered(hardState, commitIndex, log, notedTime, null, null),
+                LineEncoder.FOR_CORE,
                 new Draw(),
                 now);
         // The scope begins after the first election of a cluster, which needs everybody.
-        scope.parametersOf(id).voters().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
+        scope.parametersOf(id).founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         raft.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
         value = 0;

@@ -1,5 +1,6 @@
 package io.tenure.explore;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
@@ -71,7 +72,7 @@ final class Scope {
     Parameters parametersOf(int node) {
         return new Parameters(
                 node,
-                List.of(0, 1, 2),
+                Configuration.ofVoters(List.of(0, 1, 2)),
                 new Timing(tickNanos(-1), leaseMillis(), 1, NEVER_NANOS),
                 false,
                 new ClockDrift(clockDriftMax),

@@ -1,5 +1,6 @@
 package io.tenure.fuzz;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
@@ -63,7 +64,7 @@ public final class CoreUnderFuzz {
         }
         Parameters parameters = new Parameters(
                 SELF,
-                List.of(0, 1, 2),
+                Configuration.ofVoters(List.of(0, 1, 2)),
                 new Timing(50 * MILLI, 350, 400 * MILLI, 700 * MILLI),
                 false,
                 new ClockDrift(0.01),
@@ -79,7 +80,7 @@ public final class CoreUnderFuzz {
         raft = new Raft(
                 parameters,
                 new Recovered(new HardState(TERM, HardState.NO_VOTE, 350), COMMITTED, log),
-                LineEncoder::noOp,
+                LineEncoder.FOR_CORE,
                 RandomGeneratorFactory.of("L64X128MixRandom").create(1),
                 nowNanos);
         for (long index = 1; index <= COMMITTED; index++) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class ClientOriginsTest {
     private static final long MINUTE = 60_000_000_000L;
 
-    private final ClientOrigins origins = new ClientOrigins(Set.of(0, 1, 2));
+    private final ClientOrigins origins = new ClientOrigins(Set.of(0, 1, 2)::contains);
 
     @Test
     void clientsAreTakenTogetherByTheMemberNearestToThem() {

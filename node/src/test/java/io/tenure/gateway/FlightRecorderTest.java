@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.CommitTimes;
 import io.tenure.protocol.proto.SlowWrite;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +11,7 @@ final class FlightRecorderTest {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1000 * MILLI;
 
-    private final FlightRecorder recorder = new FlightRecorder(List.of(5, 3, 9));
+    private final FlightRecorder recorder = new FlightRecorder();
 
     /** With a millisecond in the queue, and two to be applied. */
     private void write(long at, long index, long commitMillis, int closedBy) {

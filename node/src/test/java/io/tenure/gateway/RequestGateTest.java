@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScanRequest;
@@ -95,6 +96,7 @@ public final class RequestGateTest {
             case TRANSFER -> expecting(request.setTransfer(TransferRequest.getDefaultInstance()), "");
             case STATUS -> expecting(request.setStatus(StatusRequest.getDefaultInstance()), "");
             case BACKUP -> expecting(request.setBackup(BackupRequest.getDefaultInstance()), " reads from ");
+            case MEMBERS -> expecting(request.setMembers(MembersRequest.getDefaultInstance()), "");
             case OPERATION_NOT_SET -> throw new AssertionError(operation);
         };
         node.gateway.onRequest(client, request.build());

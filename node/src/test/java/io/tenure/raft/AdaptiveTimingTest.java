@@ -185,7 +185,8 @@ final class AdaptiveTimingTest {
     /** A lease lasts for what the message asked for that was answered, not for what the leader asks for by now. */
     @Test
     void anAnswerEarnsTheLeaseThatItsMessageAskedFor() {
-        LeaderLease lease = new LeaderLease(3, 0, new ClockDrift(0.01), 350, 8192);
+        LeaderLease lease = new LeaderLease(
+                Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, new ClockDrift(0.01), 350, 8192);
         long first = lease.seqFor(0, 350);
         long second = lease.seqFor(1, 1200);
         assertThat(second).as("another length is another message").isGreaterThan(first);
@@ -199,7 +200,8 @@ final class AdaptiveTimingTest {
     /** A shorter promise made later takes nothing back. */
     @Test
     void theLongestPromiseCounts() {
-        LeaderLease lease = new LeaderLease(3, 0, new ClockDrift(0.01), 1200, 8192);
+        LeaderLease lease = new LeaderLease(
+                Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, new ClockDrift(0.01), 1200, 8192);
         lease.onReply(1, lease.seqFor(0, 1200), true);
         lease.onReply(1, lease.seqFor(5 * MILLI, 350), true);
 

@@ -227,7 +227,8 @@ final class LeaseRulesTest {
     @Test
     void aResponseGrantsTheLengthThatItsRequestAskedFor() {
         ClockDrift drift = new ClockDrift(0.01);
-        LeaderLease lease = new LeaderLease(3, 0, drift, 100, 16);
+        LeaderLease lease =
+                new LeaderLease(Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, drift, 100, 16);
         long shorter = lease.seqFor(0, 100);
         long now = Tuning.nanos(10);
         lease.seqFor(now, 1_000);
@@ -363,7 +364,7 @@ final class LeaseRulesTest {
     private static void assertCommitsAfter(TestNode leader, long millis) {
         assertThat(leader.isLeader()).isTrue();
         Peers.ackLast(leader, 1);
-        if (leader.parameters.voters().size() > 3) {
+        if (leader.parameters.founding().ids().size() > 3) {
             Peers.ackLast(leader, 2);
         }
         leader.advanceMillis(millis - 1);

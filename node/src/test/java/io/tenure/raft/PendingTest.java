@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.storage.entry.LineEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,7 +15,7 @@ final class PendingTest {
     private final NodeState node = new NodeState(
             Tuning.of(3).parametersOf(0),
             new Recovered(HardState.INITIAL, 0, new RaftLog()),
-            Lines::noOp,
+            LineEncoder.FOR_CORE,
             new SplittableRandom(1),
             0);
     private final Output output = node.output;

@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Lease;
+import io.tenure.storage.entry.LineEncoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -69,9 +70,10 @@ final class TestNode {
         long commit = Math.min(durableCommit, log.lastIndex());
         log.evict(commit, parameters.logWindowBytesMax());
         now = bootNanos;
-        raft = new Raft(parameters, new Recovered(durableHardState, commit, log), Lines::noOp, random, bootNanos);
+        raft = new Raft(
+                parameters, new Recovered(durableHardState, commit, log), LineEncoder.FOR_CORE, random, bootNanos);
         if (peersAreKnownEmpty) {
-            parameters.voters().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
+            parameters.founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         }
         applied.clear();
         applied.addAll(durableLog.subList(0, (int) (commit - durableBase.index())));

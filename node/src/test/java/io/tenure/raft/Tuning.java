@@ -100,7 +100,7 @@ final class Tuning {
     Parameters parametersOf(int node) {
         return new Parameters(
                 node,
-                voters(),
+                Configuration.ofVoters(voters()),
                 new Timing(
                         nanos(heartbeatMillis),
                         leaseMillisOf.getOrDefault(node, leaseMillis),

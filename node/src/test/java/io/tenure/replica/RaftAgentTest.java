@@ -38,8 +38,11 @@ import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
 import io.tenure.replica.dump.NodeListener;
+import io.tenure.replica.members.MemberPublisher;
+import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
 import io.tenure.stage.Inbox;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.Operation;
@@ -256,7 +259,7 @@ final class RaftAgentTest {
     private void beginLongTransaction() {
         lead();
         new Applier(store, clock::get, applier, replies, new Inbox<>(2, () -> {}), new Silent())
-                .apply(1, List.of(LineEncoder.formatSwitch(0)));
+                .apply(1, List.of(LineEncoder.formatUpgrade(Format.SECOND, 0)));
         offerLongTransaction(77);
         assertThat(agent.doWork()).as("work left").isPositive();
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
@@ -337,19 +340,31 @@ final class RaftAgentTest {
         Raft raft = new Raft(
                 settings.toParameters(),
                 new Recovered(HardState.INITIAL, 0, new RaftLog()),
-                LineEncoder::noOp,
+                LineEncoder.FOR_CORE,
                 new SplittableRandom(1),
                 0);
         settings.peerIds().forEach(peer -> raft.step(0, new Input.KnownEmpty(peer)));
-        ClientQueues clientQueues =
-                new ClientQueues(clients, () -> {}, transfer -> false, replies, null, new Inbox<>(16, () -> {}), null);
+        ClientQueues clientQueues = new ClientQueues(
+                clients,
+                () -> {},
+                transfer -> false,
+                replies,
+                null,
+                new Inbox<>(16, () -> {}),
+                null,
+                new Inbox<>(16, () -> {}));
         RaftQueues queues = new RaftQueues(peers, new Notes(), new Inbox<>(16, () -> {}), clientQueues, log, applier);
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
-        LeaderPlacement placement = new LeaderPlacement(settings, new PlacementState());
+        SessionTable sessions = new SessionTable(16, 16);
+        Published published = new Published();
+        RaftAgent.Members members = new RaftAgent.Members(
+                new MemberRequests(0, raft, store, sessions, rules().formats(), new SplittableRandom(1)),
+                new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
+                new LeaderPlacement(settings, new PlacementState()));
         return new RaftAgent(
                 raft,
-                new RaftAgent.State(store, new SessionTable(16, 16), snapshots, new Published()),
-                placement,
+                new RaftAgent.State(store, sessions, snapshots, published),
+                members,
                 rules(),
                 clock::get,
                 queues,

@@ -40,7 +40,7 @@ final class SwitchIsSafe extends Invariant {
             if (entry == null ? index == node.store.switchIndex() : Format.isSwitch(entry)) {
                 require(switchIndex[node.id] == 0, "{} has a second switch at {}", node, index);
                 require(
-                        nodes.stream().allMatch(each -> each.settings.formatMax() == Format.LATEST),
+                        nodes.stream().allMatch(each -> each.settings.formatMax() >= Format.SECOND),
                         "{} has a switch that a member does not allow",
                         node);
                 switchIndex[node.id] = index;

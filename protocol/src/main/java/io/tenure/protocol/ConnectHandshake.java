@@ -54,7 +54,10 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         timeout = ctx.executor()
                 .schedule(
-                        () -> refuse(ctx, "no response to the handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms"),
+                        () -> refuse(
+                                ctx,
+                                "no response to the handshake within " + Limits.HANDSHAKE_MILLIS_MAX + " ms",
+                                null),
                         Limits.HANDSHAKE_MILLIS_MAX,
                         TimeUnit.MILLISECONDS);
         ctx.writeAndFlush(hello).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -69,7 +72,7 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
         HelloReply reply = (HelloReply) message;
         String wrong = wrongWith(reply);
         if (wrong != null) {
-            refuse(ctx, wrong);
+            refuse(ctx, wrong, reply);
             return;
         }
         done = true;
@@ -90,12 +93,12 @@ public final class ConnectHandshake extends ChannelInboundHandlerAdapter {
         return objection.apply(reply);
     }
 
-    private void refuse(ChannelHandlerContext ctx, String reason) {
+    private void refuse(ChannelHandlerContext ctx, String reason, HelloReply reply) {
         if (!done) {
             done = true;
             timeout.cancel(false);
             // It may quote what the other side said.
-            ctx.fireUserEventTriggered(new HandshakeEvent.Refused(OneLine.of(reason, Limits.REASON_CHARS_MAX)));
+            ctx.fireUserEventTriggered(new HandshakeEvent.Refused(OneLine.of(reason, Limits.REASON_CHARS_MAX), reply));
             ctx.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
     }

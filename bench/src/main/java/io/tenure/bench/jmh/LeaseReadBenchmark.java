@@ -16,6 +16,7 @@ import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.NodeStatus;
 import io.tenure.model.Published;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -97,7 +98,7 @@ public class LeaseReadBenchmark extends Forked {
         published.lease.set(lease.get());
         published.status.set(status);
         gateway = new ClientGateway(
-                new ClusterView("benchmark", 0, new TreeMap<>()),
+                new ClusterView("benchmark", 0, new TreeMap<>(Map.of(0, new HostPort("127.0.0.1", 1)))),
                 System::nanoTime,
                 new ClientQueues(
                         new ClientRing(1 << 16, 1 << 10),
@@ -105,6 +106,7 @@ public class LeaseReadBenchmark extends Forked {
                         transfer -> false,
                         new Inbox<>(2, () -> {}),
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
+                        new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {}),
                         new Inbox<>(2, () -> {})),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of()),

@@ -144,7 +144,7 @@ public class ReplicateBenchmark extends Forked {
             links = new PeerLinks(
                     network,
                     new Membership(
-                            membership.self(), addresses, membership.known(), membership.members(), "a benchmark"),
+                            membership.self(), addresses, membership.known(), List.of(LEADER, FOLLOWER), "a benchmark"),
                     PeerLinkLimits.of(64 << 20),
                     new SplittableRandom(1),
                     event -> {});

@@ -199,7 +199,7 @@ public final class Applier implements Stage {
 
     private void orderSnapshot(ApplyBatch batch) {
         if (batch.snapshot() != null) {
-            SnapshotHeader header = batch.snapshot().header().withSwitchAt(store.switchIndex());
+            SnapshotHeader header = batch.snapshot().header().withStoreState(store.switchIndex(), store.cluster());
             // After a snapshot that brought more than it was loaded for, the state is not the one that was asked for.
             boolean isAsked = header.last().index() == store.appliedIndex();
             order(

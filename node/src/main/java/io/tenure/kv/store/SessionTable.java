@@ -211,6 +211,11 @@ public final class SessionTable {
         return records;
     }
 
+    /** Whether the log has the upgrade to format 2, committed or not. */
+    public boolean hasSwitch() {
+        return switchIndex > 0;
+    }
+
     /** Up to which index sessions were evicted. */
     public long evictedUpTo() {
         return evictedUpTo;

@@ -1,11 +1,17 @@
 package io.tenure.kv.store;
 
+import io.tenure.model.ClusterState;
+import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotValues;
 import io.tenure.model.StoreReader;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.KeyValueSink;
 import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +37,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private final AtomicLong transactionMark = new AtomicLong();
     private volatile long appliedIndex;
     private volatile long switchIndex;
+    private volatile ClusterState cluster = ClusterState.NONE;
 
     /** Of what is set now. */
     private long revision;
@@ -269,12 +276,34 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
                 transactionMark.incrementAndGet();
                 yield applyNextChange(line);
             }
-            case FORMAT -> {
-                switchIndex = index;
+            case FORMAT, MEMBERS, USER -> {
+                administer(index, line);
                 yield 0;
             }
             case NO_OP -> 0;
         };
+    }
+
+    private void administer(long index, LineParser line) {
+        if (line.operation() == Operation.MEMBERS) {
+            cluster = cluster.with(ConfigurationText.parse(line.text()).at(new EntryId(index, line.term())));
+        } else if (line.operation() == Operation.USER) {
+            cluster = cluster.withUser(line.text());
+        } else if (line.format() == Format.THIRD) {
+            cluster = cluster.upgradedAt(index);
+        } else {
+            switchIndex = index;
+        }
+    }
+
+    /** The members and the users, as of the applied index or later. Any thread. */
+    public ClusterState cluster() {
+        return cluster;
+    }
+
+    /** The storage format, as of the applied index or later. Any thread. */
+    public int format() {
+        return cluster.upgradeIndex() > 0 ? Format.THIRD : switchIndex > 0 ? Format.SECOND : Format.FIRST;
     }
 
     /** Whether a TXN is half applied. Readers notice that by {@link #transactionMark}. */
@@ -407,6 +436,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     /** Sets the format upgrade's index for the snapshot that is being loaded; 0 if the snapshot is older. */
     public void loadSwitch(long index) {
         switchIndex = index;
+    }
+
+    /** Takes the format, the members and the users of the snapshot that is being loaded. */
+    public void loadHeader(SnapshotHeader header) {
+        switchIndex = header.switchIndex();
+        cluster = header.cluster();
     }
 
     /** The state is that of the snapshot at {@code index} now. */

@@ -7,6 +7,7 @@ import io.tenure.kv.txn.PendingKeys.Pending;
 import io.tenure.raft.Entry;
 import io.tenure.raft.RaftLog;
 import io.tenure.stage.TurnBudget;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
@@ -156,7 +157,7 @@ public final class PendingState {
 
     private void readChanges(long index, Entry entry) {
         parser.parse(entry);
-        if (parser.operation() == Operation.FORMAT) {
+        if (Format.isSwitch(entry)) {
             // Nothing is judged before this is applied, and with it all before.
             switchIndex = index;
             pending.forgetUpTo(index);

@@ -18,13 +18,14 @@ public final class LeaderLease {
 
     private static final long NOTHING_SENT = -1;
 
-    private final int selfSlot;
+    private Quorum quorum;
+    private int selfSlot;
     private final ClockDrift clock;
-    private final long[] ackSendNanos;
+    private long[] ackSendNanos;
     /** By voter: how long its promises may be trusted, those to be kept for longest. */
-    private final long[] ackEndNanos;
+    private long[] ackEndNanos;
 
-    private final long[] ackSeq;
+    private long[] ackSeq;
     /** By number, modulo the length: what is older than that many numbers is forgotten. */
     private final long[] sentNanos;
 
@@ -40,18 +41,38 @@ public final class LeaderLease {
     /** First number of this epoch: promises made to earlier ones count for nothing. */
     private long epochSeq;
 
-    public LeaderLease(int voters, int selfSlot, ClockDrift clock, long leaseMillis, int sentMax) {
+    public LeaderLease(Quorum quorum, int members, int selfSlot, ClockDrift clock, long leaseMillis, int sentMax) {
+        this.quorum = quorum;
         this.selfSlot = selfSlot;
         this.clock = clock;
         this.longestAskedMillis = leaseMillis;
-        this.ackSendNanos = new long[voters];
-        this.ackEndNanos = new long[voters];
-        this.ackSeq = new long[voters];
+        this.ackSendNanos = new long[members];
+        this.ackEndNanos = new long[members];
+        this.ackSeq = new long[members];
         this.sentNanos = new long[sentMax];
         this.sentSeq = new long[sentMax];
         this.sentLeaseMillis = new long[sentMax];
         Arrays.fill(ackSendNanos, NEVER);
         Arrays.fill(ackEndNanos, NEVER);
+    }
+
+    /**
+     * Counts by another configuration from now on. Each member keeps its promises, but the lease may end sooner than before.
+     *
+     * @param oldSlots for each member of the new configuration, its slot so far; negative if it had none
+     */
+    public void reconfigure(Quorum next, int[] oldSlots, int nextSelfSlot) {
+        quorum = next;
+        selfSlot = nextSelfSlot;
+        ackSendNanos = moved(ackSendNanos, oldSlots, NEVER);
+        ackEndNanos = moved(ackEndNanos, oldSlots, NEVER);
+        ackSeq = moved(ackSeq, oldSlots, 0);
+    }
+
+    private static long[] moved(long[] values, int[] oldSlots, long none) {
+        return Arrays.stream(oldSlots)
+                .mapToLong(old -> old < 0 ? none : values[old])
+                .toArray();
     }
 
     /** Number for a message that leaves now and asks for a promise of that length, or 0 for none. */
@@ -131,7 +152,7 @@ public final class LeaderLease {
     /** The largest number that a majority, this node included, has answered. */
     public long quorumSeq() {
         ackSeq[selfSlot] = seq;
-        return Quorum.reached(ackSeq);
+        return quorum.reached(ackSeq);
     }
 
     /** Send time of the newest message that a majority has answered, promise or not; {@code none} if there is none. */
@@ -143,7 +164,7 @@ public final class LeaderLease {
     /** Send time of the majority-th newest promise, this node's own being now; or {@code none} if there is none. */
     public long quorumSendNanos(long now, long none) {
         ackSendNanos[selfSlot] = now;
-        long reached = Quorum.reached(ackSendNanos);
+        long reached = quorum.reached(ackSendNanos);
         return reached == NEVER ? none : reached;
     }
 
@@ -152,10 +173,15 @@ public final class LeaderLease {
         return ackSendNanos[slot] != NEVER && ackSendNanos[slot] - sinceNanos >= 0;
     }
 
+    /** Until when the promises of this member may be trusted, or {@link #NEVER}. */
+    public long promiseEndNanos(int slot) {
+        return ackEndNanos[slot];
+    }
+
     /** End of the lease on this node's clock, or {@code none} if no majority has promised yet. */
     public long endNanos(long now, long none) {
         ackEndNanos[selfSlot] = now + clock.trustedNanos(longestAskedMillis);
-        long end = Quorum.reached(ackEndNanos);
+        long end = quorum.reached(ackEndNanos);
         return end == NEVER || suspended ? none : end;
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  */
 public final class OldLeaseWait {
     private final int self;
-    private final List<Integer> voters;
+    private final Set<Integer> possibleHolders;
     private final ClockDrift clock;
     private final Set<Integer> heard = new HashSet<>();
     private final Releases releases;
@@ -28,9 +28,9 @@ public final class OldLeaseWait {
     }
 
     /** Opens the wait of an election: nobody but the candidate itself is known to have stopped. */
-    public OldLeaseWait(int self, List<Integer> voters, ClockDrift clock, Releases releases) {
+    public OldLeaseWait(int self, Set<Integer> possibleHolders, ClockDrift clock, Releases releases) {
         this.self = self;
-        this.voters = voters;
+        this.possibleHolders = possibleHolders;
         this.clock = clock;
         this.releases = releases;
         heard.add(self);
@@ -76,9 +76,9 @@ public final class OldLeaseWait {
         return wait.deadlineNanos - now <= 0 || releases.cover(holder, wait.term, wait.epoch);
     }
 
-    /** The unknown holder can be any voter; it is nobody once all have answered. */
+    /** The unknown holder can be any voter, or a learner whose promotion this node has not seen. It is nobody once all have answered. */
     private void dropUnknownIfAllHeard() {
-        if (heard.containsAll(voters)) {
+        if (heard.containsAll(possibleHolders)) {
             waitByHolder.remove(OldLease.UNKNOWN);
         }
     }

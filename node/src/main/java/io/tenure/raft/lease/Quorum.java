@@ -1,23 +1,56 @@
 package io.tenure.raft.lease;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
- * What a majority has reached. One question, three meanings: of match indexes it is what is committed, of acknowledged
- * send times where the lease starts, of acknowledged sequence numbers which reads may go.
+ * Counts majorities among members that are identified by their position. A joint configuration has two halves, and needs a majority of
+ * each (thesis, 4.3). Immutable.
  */
 public final class Quorum {
-    private Quorum() {}
+    private final int[] oldHalf;
+    private final int[] newHalf;
+    private final boolean isJoint;
 
-    /** Number of voters that make a majority of {@code voters}. */
-    public static int majority(int voters) {
-        return voters / 2 + 1;
+    /** Takes the positions of the voters in each half, in ascending order. They are equal unless the configuration is joint. */
+    public Quorum(int[] oldHalf, int[] newHalf) {
+        this.oldHalf = oldHalf.clone();
+        this.newHalf = newHalf.clone();
+        isJoint = !Arrays.equals(oldHalf, newHalf);
     }
 
-    /** The largest value that at least a majority of the voters has reached; {@code values} is left as it is. */
-    public static long reached(long[] values) {
-        long[] sorted = values.clone();
+    /** Whether the positions that pass the test are a majority of each half. */
+    public boolean isMetBy(IntPredicate position) {
+        return isMajority(oldHalf, position) && (!isJoint || isMajority(newHalf, position));
+    }
+
+    /**
+     * The largest value that a quorum has reached. Of match indexes, that is what can be committed. Of the ends of promises, it is the
+     * end of the lease. Of sequence numbers, it tells which reads are confirmed.
+     */
+    public long reached(long[] byPosition) {
+        long reached = reachedBy(oldHalf, byPosition);
+        return isJoint ? Math.min(reached, reachedBy(newHalf, byPosition)) : reached;
+    }
+
+    private static boolean isMajority(int[] half, IntPredicate test) {
+        int count = 0;
+        for (int position : half) {
+            count += test.test(position) ? 1 : 0;
+        }
+        return count >= majority(half);
+    }
+
+    private static long reachedBy(int[] half, long[] byPosition) {
+        long[] sorted = new long[half.length];
+        for (int i = 0; i < half.length; i++) {
+            sorted[i] = byPosition[half[i]];
+        }
         Arrays.sort(sorted);
-        return sorted[sorted.length - majority(sorted.length)];
+        return sorted[sorted.length - majority(half)];
+    }
+
+    private static int majority(int[] half) {
+        return half.length / 2 + 1;
     }
 }

@@ -9,6 +9,7 @@ import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -162,7 +163,7 @@ public final class Restore {
         DirectoryIdentity identity = new DirectoryIdentity(settings.clusterId(), settings.nodeId());
         new MetadataFiles(disk, directory.path())
                 .write(Metadata.first(identity, random.nextLong(1, Long.MAX_VALUE))
-                        .withSwitchAt(state.store().switchIndex())
+                        .withUpgrades(new FormatUpgrades(state.store().switchIndex(), base.index()))
                         .withInstall(base)
                         .withInstalled());
         return new Created(state.store().size(), base.index());

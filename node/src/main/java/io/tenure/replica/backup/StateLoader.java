@@ -36,7 +36,7 @@ final class StateLoader extends SnapshotReader.Ignoring {
     @Override
     public void begin(SnapshotHeader header) {
         store.startLoad();
-        store.loadSwitch(header.switchIndex());
+        store.loadHeader(header);
         last = header.last();
     }
 

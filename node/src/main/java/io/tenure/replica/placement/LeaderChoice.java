@@ -70,7 +70,7 @@ final class LeaderChoice {
     private void onLeadershipOver(int next) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
             failures.remove(leader);
-        } else if (ranks.get(next) <= ranks.get(leader)) {
+        } else if (ranks.getOrDefault(next, 0) <= ranks.getOrDefault(leader, 0)) {
             onFailure(leader);
         }
     }

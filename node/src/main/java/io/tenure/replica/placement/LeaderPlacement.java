@@ -2,12 +2,13 @@ package io.tenure.replica.placement;
 
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
-import io.tenure.config.Settings.Member;
 import io.tenure.config.SettingsPlacement;
 import io.tenure.model.Placement;
 import io.tenure.model.Placement.Outlook;
 import io.tenure.model.PlacementState;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
+import io.tenure.raft.Member;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
@@ -35,14 +36,17 @@ public final class LeaderPlacement {
     /** Fewer requests say too little of where clients are. */
     private static final int REQUESTS_MIN = 100;
 
-    private final List<Member> members;
-    private final List<Integer> ids;
+    private final SettingsPlacement wanted;
     private final Map<Integer, Integer> ranks = new HashMap<>();
     private final boolean byLatency;
     private final PlacementState board;
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
     private final LeadershipLog leadership = new LeadershipLog();
+    /** The voters, of which one leads. */
+    private List<Member> members = List.of();
+
+    private List<Integer> ids = List.of();
     private boolean leads;
     /** The last look, or when this leadership began. */
     private long lookedNanos;
@@ -52,14 +56,20 @@ public final class LeaderPlacement {
     private int successor = LeaderChoice.NOBODY;
 
     public LeaderPlacement(Settings settings, PlacementState board) {
-        this.members = settings.members();
-        this.ids = members.stream().map(Member::id).toList();
-        SettingsPlacement wanted = settings.placement();
-        members.forEach(member -> ranks.put(member.id(), wanted.rank(member)));
+        this.wanted = settings.placement();
         this.byLatency = wanted.byLatency();
         this.board = board;
         this.choice = new LeaderChoice(TimeUnit.MILLISECONDS.toNanos(wanted.settleMillis()), ranks);
         this.roundTrips = new PeerRoundTrips(settings.nodeId(), ids);
+    }
+
+    /** Takes the regions and priorities from this configuration. */
+    public void follow(Configuration configuration) {
+        members = configuration.members().stream().filter(Member::votes).toList();
+        ids = configuration.voters();
+        ranks.clear();
+        members.forEach(member -> ranks.put(member.id(), wanted.rank(member.region(), member.priority())));
+        roundTrips.follow(configuration.ids());
     }
 
     /** The round trips that were measured, by peer. Any thread. */
@@ -102,7 +112,7 @@ public final class LeaderPlacement {
             lookedNanos = now;
             lookedCommitIndex = Long.MAX_VALUE;
         }
-        if (raft.holdsRequests()) {
+        if (raft.holdsRequests() || raft.configuration().isJoint()) {
             return null;
         }
         if (successor != LeaderChoice.NOBODY) {
@@ -138,7 +148,8 @@ public final class LeaderPlacement {
         for (Member member : members) {
             int id = member.id();
             Placement.Waits waits = forecast.of(id);
-            outlooks.add(new Outlook(id, member.region(), ranks.get(id), fit.get(id), waits));
+            outlooks.add(new Outlook(
+                    id, member.region().isEmpty() ? null : member.region(), ranks.get(id), fit.get(id), waits));
             double waitNanos = waitsCount && waits != null ? forecast.meanNanos(waits) : Double.NaN;
             Candidate candidate = new Candidate(id, fit.get(id), waitNanos);
             if (id == raft.leader()) {

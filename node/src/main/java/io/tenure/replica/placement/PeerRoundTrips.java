@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /**
  * Measures the round trips between members. This node pings each peer periodically, and the responses carry the peers'
@@ -23,10 +25,10 @@ final class PeerRoundTrips {
     private static final int SAMPLES_MAX = 9;
 
     private final int self;
-    private final List<Integer> peers;
+    private List<Integer> peers;
     private final SortedMap<Integer, List<Long>> samples = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Integer, Long>> told = new TreeMap<>();
-    private final SortedMap<Integer, LatencyHistogram> durations = new TreeMap<>();
+    private final SortedMap<Integer, LatencyHistogram> durations = new ConcurrentSkipListMap<>();
     private final List<Integer> answersDue = new ArrayList<>();
     private final List<Long> answers = new ArrayList<>();
     private long number = Ping.NUMBER_MIN;
@@ -36,8 +38,14 @@ final class PeerRoundTrips {
 
     PeerRoundTrips(int self, List<Integer> members) {
         this.self = self;
-        this.peers = members.stream().filter(each -> each != self).toList();
-        peers.forEach(peer -> durations.put(peer, new LatencyHistogram()));
+        follow(members);
+    }
+
+    /** Measures the round trips to these members from now on. */
+    void follow(List<Integer> members) {
+        peers = members.stream().filter(each -> each != self).toList();
+        peers.forEach(peer -> durations.putIfAbsent(peer, new LatencyHistogram()));
+        Stream.of(samples, told, durations).forEach(byPeer -> byPeer.keySet().retainAll(peers));
     }
 
     /** All that were measured, by peer. Any thread. */
@@ -49,7 +57,7 @@ final class PeerRoundTrips {
         if (message instanceof Ping ping) {
             answersDue.add(from);
             answers.add(ping.number());
-        } else if (message instanceof Pong pong) {
+        } else if (message instanceof Pong pong && peers.contains(from)) {
             onPong(now, from, pong);
         }
     }

@@ -5,6 +5,7 @@ import io.tenure.command.CommandProcess;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.TenureVersion;
+import io.tenure.replica.members.StoredMembers;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeProcess;
 import io.tenure.server.TenureNode;
@@ -12,7 +13,7 @@ import io.tenure.server.demo.DemoCommand;
 import io.tenure.server.demo.DemoException;
 import io.tenure.server.warmup.JitWarmup;
 import io.tenure.storage.disk.FileDisk;
-import io.tenure.storage.format.MembersFile;
+import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
@@ -158,8 +159,7 @@ final class Main implements Callable<Integer> {
         }
         Settings settings = Settings.load(conf);
         if (check) {
-            new MembersFile(new FileDisk(), settings.nodeFolder(), settings.nodeId())
-                    .check(settings.memberIds(), settings.source().fileName());
+            StoredMembers.read(settings, StateFiles.of(new FileDisk(), settings.nodeFolder(), settings.nodeId()));
             PrintWriter out = spec.commandLine().getOut();
             out.println(conf + " is valid");
             out.println(settings.summary());

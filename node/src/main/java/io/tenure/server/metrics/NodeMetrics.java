@@ -18,6 +18,7 @@ import io.tenure.stage.LatencyHistogram;
 import io.tenure.transport.Traffic;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -70,10 +71,11 @@ public final class NodeMetrics {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
             addLease(text, replica.published().lease.get(), replica.raftMeter());
-            addPeers(text, replica.raftMeter());
+            List<Integer> voters = replica.cluster().members().current().voters();
+            addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
             addReads(text, replica.gateway().meter());
-            addWrites(text, replica.gateway().recorder());
+            addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
     }
@@ -160,12 +162,12 @@ public final class NodeMetrics {
                 meter.leaderChanges());
     }
 
-    private void addPeers(MetricText text, RaftMeter meter) {
+    private void addPeers(MetricText text, RaftMeter meter, List<Integer> voters) {
         text.counter(
                 "tenure_server_heartbeat_send_failures",
                 "Heartbeats that were not sent, because the connection was down or its queue was full.",
                 meter.heartbeatFailures());
-        for (int member : settings.memberIds()) {
+        for (int member : voters) {
             text.counter(
                     "tenure_commit_closed_by",
                     "How often each member's fsync completed a majority.",
@@ -243,12 +245,12 @@ public final class NodeMetrics {
         text.counter("tenure_mvcc_range", "Reads and scan pages, of any mode and outcome.", all);
     }
 
-    private void addWrites(MetricText text, FlightRecorder recorder) {
+    private void addWrites(MetricText text, FlightRecorder recorder, List<Integer> voters) {
         text.histogram(
                 "tenure_write_duration_seconds",
                 "The time from reading a successful write request to its response.",
                 recorder.writes());
-        for (int member : settings.memberIds()) {
+        for (int member : voters) {
             text.counter(
                     "tenure_slow_writes",
                     "The slowest 1% of the timed writes, by the member whose fsync completed the majority.",

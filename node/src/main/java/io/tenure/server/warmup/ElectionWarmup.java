@@ -3,6 +3,7 @@ package io.tenure.server.warmup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Event;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
@@ -63,9 +64,9 @@ final class ElectionWarmup {
     /** Makes cores with the limits and rules of {@code like}. */
     ElectionWarmup(Parameters like) {
         for (int id : NODES) {
-            Parameters parameters = like.with(id, NODES, TIMING);
+            Parameters parameters = like.with(id, Configuration.ofVoters(NODES), TIMING);
             Recovered empty = new Recovered(HardState.INITIAL, 0, new RaftLog());
-            cores[id] = new Raft(parameters, empty, LineEncoder::noOp, new SplittableRandom(id), now);
+            cores[id] = new Raft(parameters, empty, LineEncoder.FOR_CORE, new SplittableRandom(id), now);
             codecs[id] = new PeerCodec(id);
         }
     }

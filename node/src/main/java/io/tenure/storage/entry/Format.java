@@ -5,42 +5,54 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The format versions of log and snapshots. A cluster writes format 1 until its log has the format upgrade, the entry
- * {@code FORMAT 2}. Until then, any node can be downgraded to a version that only knows format 1
- * (docs/internals/storage.md).
+ * The format versions of log and snapshots. A cluster writes format 1 until its log has the entry {@code FORMAT 2},
+ * and format 2 until it has {@code FORMAT 3}. Until each of these upgrades, any node can be downgraded to a version that only knows the
+ * earlier format (docs/internals/storage.md).
  */
 public final class Format {
     /** {@code SET} and {@code NO-OP}, of UTF-8 alone. */
     public static final int FIRST = 1;
 
-    /** All of {@link Operation}, any bytes, revisions. */
-    public static final int LATEST = 2;
+    /** Deletions, transactions, expiry, any bytes and revisions. */
+    public static final int SECOND = 2;
 
-    /** Format 2 with one more header line. So far only the snapshots of a restored cluster have it. */
-    public static final int RESTORED = 3;
+    /** {@code MEMBERS} and {@code USER}, and the index of a restore in snapshots. */
+    public static final int THIRD = 3;
+
+    /** The newest format that this version reads. */
+    public static final int LATEST = THIRD;
 
     /** What the first line of a snapshot has before the number of its format. */
     public static final String SNAPSHOT = "tenure-snapshot ";
 
-    private static final byte[] FIRST_SNAPSHOT = (SNAPSHOT + FIRST + '\n').getBytes(StandardCharsets.US_ASCII);
-
     private Format() {}
 
-    /** Whether the entry is the format upgrade. */
+    /** Whether the entry is the upgrade to format 2, whose index is the lowest of all revisions. */
     public static boolean isSwitch(Entry entry) {
-        return entry.keyHash() == Entry.MANY_KEYS && Operation.FORMAT.begins(entry);
+        return upgradeOf(entry) == SECOND;
+    }
+
+    /** The format to which the entry upgrades; 0 if it is no upgrade. */
+    public static int upgradeOf(Entry entry) {
+        int digitAt = Operation.FORMAT.start().length();
+        boolean isUpgrade =
+                entry.keyHash() == Entry.MANY_KEYS && entry.length() > digitAt && Operation.FORMAT.begins(entry);
+        return isUpgrade ? entry.bytes()[entry.offset() + digitAt] - '0' : 0;
     }
 
     /** The format that a program must know to take the entry.  */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
-            return entry.session() == Entry.NO_SESSION ? FIRST : LATEST;
+            return entry.session() == Entry.NO_SESSION ? FIRST : SECOND;
         }
         if (entry.session() != Entry.NO_SESSION && !SessionTag.isJudged(entry.session())) {
             return FIRST;
         }
+        if (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry)) {
+            return THIRD;
+        }
         if (SessionTag.isJudged(entry.session()) && entry.length() > LineParser.STEP_BYTES) {
-            return LATEST; // Too long to parse for each message. Transactions only ever follow the format upgrade.
+            return SECOND; // Too long to parse for each message. Transactions only ever follow the format upgrade.
         }
         LineParser parser = new LineParser();
         return parser.tryParse(entry) ? parser.format() : LATEST;
@@ -48,7 +60,13 @@ public final class Format {
 
     /** The format of the snapshot that begins with these bytes. */
     public static int ofSnapshot(byte[] bytes, int from, int to) {
-        int length = Math.min(to - from, FIRST_SNAPSHOT.length);
-        return Arrays.equals(bytes, from, from + length, FIRST_SNAPSHOT, 0, length) ? FIRST : LATEST;
+        for (int format = FIRST; format < LATEST; format++) {
+            byte[] line = (SNAPSHOT + format + '\n').getBytes(StandardCharsets.US_ASCII);
+            int length = Math.min(to - from, line.length);
+            if (Arrays.equals(bytes, from, from + length, line, 0, length)) {
+                return format;
+            }
+        }
+        return LATEST;
     }
 }

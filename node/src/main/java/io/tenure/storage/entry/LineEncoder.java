@@ -1,6 +1,8 @@
 package io.tenure.storage.entry;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +14,19 @@ import org.agrona.DirectBuffer;
  * The entries of a batch share their arrays, as {@link TaggedLines}. Confined to one thread.
  */
 public final class LineEncoder {
+    /** Encodes the entries that the core appends by itself. */
+    public static final EntryFactory FOR_CORE = new EntryFactory() {
+        @Override
+        public Entry noOp(long term) {
+            return LineEncoder.noOp(term);
+        }
+
+        @Override
+        public Entry members(Configuration configuration, long term) {
+            return LineEncoder.members(configuration, term);
+        }
+    };
+
     private static final int BYTES_INITIAL = 16 << 10;
     private static final int COUNT_INITIAL = 256;
 
@@ -49,10 +64,23 @@ public final class LineEncoder {
         return TaggedLines.one(term, KeyHash.of(key), session, number, line, 0, line.length);
     }
 
-    /** The entry that upgrades to the latest {@link Format}. */
-    public static Entry formatSwitch(long term) {
-        byte[] line =
-                (Operation.FORMAT.start() + Format.LATEST + ' ' + term + '\n').getBytes(StandardCharsets.US_ASCII);
+    /** The entry that upgrades to that {@link Format}. */
+    public static Entry formatUpgrade(int format, long term) {
+        return ofLeader(Operation.FORMAT, Integer.toString(format), term);
+    }
+
+    /** The entry that puts a configuration in force. */
+    public static Entry members(Configuration configuration, long term) {
+        return ofLeader(Operation.MEMBERS, ConfigurationText.of(configuration), term);
+    }
+
+    /** The entry for a user; {@code text} is the name and the other fields, as {@link LineParser#text} returns them. */
+    public static Entry user(String text, long term) {
+        return ofLeader(Operation.USER, text, term);
+    }
+
+    private static Entry ofLeader(Operation operation, String text, long term) {
+        byte[] line = (operation.start() + text + ' ' + term + '\n').getBytes(StandardCharsets.UTF_8);
         return TaggedLines.one(term, Entry.MANY_KEYS, SessionTag.LEADER, 1, line, 0, line.length);
     }
 

@@ -117,17 +117,13 @@ public final class LineParser {
         lineFeedAt = end;
         operation = operationAt(offset);
         operationEnd = offset + operation.start().length() - 1;
-        format = operation == Operation.SET || operation == Operation.NO_OP ? Format.FIRST : Format.LATEST;
+        format = operation == Operation.SET || operation == Operation.NO_OP ? Format.FIRST : Format.SECOND;
         change = null;
         switch (operation) {
             case SET, DEL, EXPIRE -> parseChange(operation, offset, !hasTerm);
             case TXN -> parseChanges();
-            case FORMAT -> {
-                if (parseNextNumber("format") != Format.LATEST) {
-                    throw malformed(
-                            operationEnd - 1, "this version supports only the upgrade to format " + Format.LATEST);
-                }
-            }
+            case FORMAT -> parseFormat();
+            case MEMBERS, USER -> parseText();
             case NO_OP -> {}
         }
         termStart = operationEnd + 1;
@@ -135,6 +131,51 @@ public final class LineParser {
         if (operation == Operation.TXN) {
             parseChangeAt(offset + operation.start().length());
         }
+    }
+
+    private void parseFormat() {
+        long number = parseNextNumber("format");
+        if (number < Format.SECOND || number > Format.LATEST) {
+            throw malformed(
+                    operationEnd - 1, "this version supports only the upgrades to formats 2 to " + Format.LATEST);
+        }
+        format = (int) number;
+    }
+
+    /** Checks the fields of a MEMBERS or USER line, which end at the last space. */
+    private void parseText() {
+        int textStart = operationEnd + 1;
+        prepared = null;
+        format = Format.THIRD;
+        for (operationEnd = lineFeedAt; line[operationEnd] != ' '; ) {
+            operationEnd--;
+        }
+        if (operationEnd <= textStart || operationEnd - textStart > STEP_BYTES) {
+            throw malformed(textStart, "expected " + operation.form() + ", of at most " + STEP_BYTES + " bytes");
+        }
+        try {
+            if (operation == Operation.MEMBERS) {
+                ConfigurationText.parse(text());
+            } else {
+                requireEscapedFields(textStart);
+            }
+        } catch (IllegalArgumentException e) {
+            throw malformed(textStart, e.getMessage());
+        }
+    }
+
+    private void requireEscapedFields(int textStart) {
+        for (int from = textStart; from <= operationEnd; ) {
+            int to = endOfField(from, lineFeedAt, "field");
+            new LineParser().unescapeField(line, from, to);
+            from = to + 1;
+        }
+    }
+
+    /** What a MEMBERS or USER line has between its first word and its term, as it is written. */
+    public String text() {
+        int textStart = start + operation.start().length();
+        return new String(line, textStart, operationEnd - textStart, StandardCharsets.UTF_8);
     }
 
     /** Checks all changes of a TXN: each begins with its word, the term with a digit. */
@@ -168,7 +209,7 @@ public final class LineParser {
         operationEnd = valueEnd;
         deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
         if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
-            format = Format.LATEST;
+            format = Format.SECOND;
             operationEnd += Operation.UNTIL.length();
             deadlineMillis = parseNextNumber("deadline");
             if (deadlineMillis == 0) {
@@ -201,7 +242,7 @@ public final class LineParser {
         keyLength = prepared.decodedStart(key + 1) - decodedStart;
         valueLength = prepared.decodedStart(last + 1) - decodedStart - keyLength;
         valueEnd = prepared.lineEnd(last);
-        format = decoder.isBinary() ? Format.LATEST : format;
+        format = decoder.isBinary() ? Format.SECOND : format;
         return true;
     }
 
@@ -377,7 +418,7 @@ public final class LineParser {
                     ? malformed(from, "the " + name + " is empty; an empty string must be written as \\e")
                     : problemAt(stop, fieldEnd, name);
         }
-        format = decoder.isBinary() ? Format.LATEST : format;
+        format = decoder.isBinary() ? Format.SECOND : format;
         return stop;
     }
 

@@ -15,7 +15,11 @@ public enum Operation {
     /** Several of those that change a key, all at once. */
     TXN("TXN <changes>"),
     /** Later lines and snapshots may be of that {@link Format}. */
-    FORMAT("FORMAT <number>");
+    FORMAT("FORMAT <number>"),
+    /** These are the members from now on; see {@link ConfigurationText}. */
+    MEMBERS("MEMBERS <configuration>"),
+    /** Replaces the previous line with that name. The store keeps it without interpreting the fields. */
+    USER("USER <name> <fields>");
 
     /** After the value of a SET, before a deadline. */
     public static final String UNTIL = "UNTIL ";

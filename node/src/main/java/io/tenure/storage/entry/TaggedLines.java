@@ -1,5 +1,6 @@
 package io.tenure.storage.entry;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryBatch;
 import java.lang.invoke.MethodHandles;
@@ -100,6 +101,21 @@ public final class TaggedLines implements EntryBatch {
             }
         }
         return hashes.build().toArray();
+    }
+
+    @Override
+    public Configuration configuration(int place) {
+        Entry entry = new Entry(this, place);
+        if (!Operation.MEMBERS.begins(entry)) {
+            return null;
+        }
+        LineParser parser = new LineParser();
+        return parser.tryParse(entry) ? ConfigurationText.parse(parser.text()) : null;
+    }
+
+    @Override
+    public boolean isAdministrative(int place) {
+        return !Operation.TXN.begins(new Entry(this, place));
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 final class ChecksummedFile {
     private static final String CHECKSUM = "checksum ";
     private static final String TEMPORARY = ".tmp";
-    private static final int BYTES_MAX = 4096;
+    private static final int BYTES_MAX = 64 << 10;
 
     private final Disk disk;
     private final String folder;
@@ -58,7 +58,7 @@ final class ChecksummedFile {
             file.readFully(0, buffer);
             text = new String(buffer.array(), StandardCharsets.UTF_8);
         }
-        int end = text.indexOf(CHECKSUM);
+        int end = text.lastIndexOf(CHECKSUM);
         return end >= 0 && text.substring(end).equals(checksumLine(text.substring(0, end)))
                 ? text.substring(0, end)
                 : null;

@@ -1,32 +1,39 @@
 package io.tenure.storage.format;
 
-import io.tenure.storage.entry.Format;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The cluster and node that a data directory belongs to. After the format upgrade, the stored cluster ID gets a suffix
+ * The cluster and node that a data directory belongs to. After a format upgrade, the stored cluster ID gets a suffix
  * that settings cannot contain. An older version then takes the directory for another cluster's and leaves it alone.
  */
 public record DirectoryIdentity(String clusterId, int nodeId) {
-    private static final String SWITCHED = " (needs a release that reads format " + Format.LATEST + ", since entry ";
-    private static final Pattern WITH_SWITCH =
-            Pattern.compile("(.*)" + Pattern.quote(SWITCHED) + "([1-9]\\d{0,17})\\)");
+    private static final String SECOND = " (needs a release that reads format 2, since entry ";
+    private static final String THIRD = " (needs a release that reads format 3, since entry ";
+    private static final String AFTER_SECOND = "; format 2 since entry ";
+    private static final Pattern UPGRADED = Pattern.compile("(.*)(?:" + Pattern.quote(SECOND) + "|"
+            + Pattern.quote(THIRD) + "([1-9]\\d{0,17})" + Pattern.quote(AFTER_SECOND) + ")(\\d{1,18})\\)");
 
-    /** The index of the format upgrade, which may be about to be written; 0 if there is none. */
-    public long switchIndex() {
-        Matcher name = WITH_SWITCH.matcher(clusterId);
-        return name.matches() ? Long.parseLong(name.group(2)) : 0;
+    /** The format upgrades in the directory, of which the last may be about to be written. */
+    public FormatUpgrades upgrades() {
+        Matcher name = UPGRADED.matcher(clusterId);
+        return name.matches()
+                ? new FormatUpgrades(
+                        Long.parseLong(name.group(3)), name.group(2) == null ? 0 : Long.parseLong(name.group(2)))
+                : FormatUpgrades.NONE;
     }
 
     /** As the settings have it. */
     public DirectoryIdentity plain() {
-        Matcher name = WITH_SWITCH.matcher(clusterId);
+        Matcher name = UPGRADED.matcher(clusterId);
         return name.matches() ? new DirectoryIdentity(name.group(1), nodeId) : this;
     }
 
-    DirectoryIdentity withSwitchAt(long index) {
-        return index == 0 ? plain() : new DirectoryIdentity(plain().clusterId + SWITCHED + index + ')', nodeId);
+    DirectoryIdentity with(FormatUpgrades upgrades) {
+        String suffix = upgrades.thirdIndex() > 0 ? THIRD + upgrades.thirdIndex() + AFTER_SECOND : SECOND;
+        return upgrades.equals(FormatUpgrades.NONE)
+                ? plain()
+                : new DirectoryIdentity(plain().clusterId + suffix + upgrades.secondIndex() + ')', nodeId);
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class LogDirectory {
     static final String TEXT = "logs.txt";
     static final String INDEX = "logs.idx";
     static final String MEMBERS = "members.txt";
+    static final String CONFIGURATION = "configuration.txt";
     static final String FORMATS = "formats.txt";
     static final String TIME = "time.txt";
 
@@ -57,6 +58,7 @@ public final class LogDirectory {
             MetadataFiles.NAME + TEMPORARY,
             MetadataFiles.COPY_NAME + TEMPORARY,
             MEMBERS + TEMPORARY,
+            CONFIGURATION + TEMPORARY,
             FORMATS + TEMPORARY,
             TIME + TEMPORARY,
             REPAIR_LINES,

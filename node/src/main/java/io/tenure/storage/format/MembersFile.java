@@ -6,6 +6,8 @@ import io.tenure.storage.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -13,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code members.txt}: the member IDs of a data directory's cluster. A node that is started with another list is
- * refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
+ * {@code members.txt}: the IDs of the founding members of a data directory's cluster. Until the log changes the members, a node
+ * that is started with another list is refused: majorities of two lists need not overlap, so both could elect a leader and acknowledged writes would be
  * lost. Addresses may change, and so may the list of a node that has not participated yet.
  *
  * <pre>
@@ -77,6 +79,26 @@ public final class MembersFile {
             return noted;
         } finally {
             lock.close();
+        }
+    }
+
+    /** The founding members; empty if the file is missing or corrupt. */
+    public Optional<List<Integer>> founders() {
+        try {
+            return Optional.ofNullable(read()).map(noted -> List.copyOf(noted.members));
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    /** Records the founding members that the cluster has reported, unless the file has them. The caller has locked the directory. */
+    public void learn(List<Integer> founders) {
+        try {
+            if (!founders().equals(Optional.of(founders))) {
+                write(new Noted(new TreeSet<>(founders), new TreeSet<>()));
+            }
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
         }
     }
 
@@ -181,8 +203,8 @@ public final class MembersFile {
         return new StorageException(
                 "The members are " + words(listed) + " in " + settingsFile + ", but " + known + " according to "
                         + knownFrom + ". The node did not start, because two different lists could elect two leaders"
-                        + " and lose writes. To recover: restore the old list in the settings. The"
-                        + " addresses of members can change, but members can't be added or removed");
+                        + " and lose writes. To recover: restore the old list in the settings. To add or remove members, use"
+                        + " \"tenure join\" and \"kv members\" (docs/members.md)");
     }
 
     /** Ids as the file has them. */

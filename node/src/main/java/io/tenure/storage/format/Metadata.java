@@ -62,10 +62,10 @@ public record Metadata(
                 identity, newIncarnation, 0, state, committed, tagsLostUpTo, logStart, install, peers, write);
     }
 
-    /** See {@link DirectoryIdentity#switchIndex}. */
-    public Metadata withSwitchAt(long index) {
+    /** See {@link DirectoryIdentity#upgrades}. */
+    public Metadata withUpgrades(FormatUpgrades upgrades) {
         return new Metadata(
-                identity.withSwitchAt(index),
+                identity.with(upgrades),
                 incarnation,
                 bootCount,
                 hardState,

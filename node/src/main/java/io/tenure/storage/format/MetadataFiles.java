@@ -110,11 +110,11 @@ public final class MetadataFiles {
     }
 
     /**
-     * Records the format upgrade's index in both copies, before that entry or a later snapshot is stored. Pass 0 once
-     * the entry has been durably removed. Returns the new metadata.
+     * Records the format upgrades in both copies: before such an entry or a later snapshot is stored, and after such an entry has been
+     * durably removed. Returns the new metadata.
      */
-    public Metadata writeSwitch(Metadata metadata, long index) throws IOException {
-        return metadata.identity().switchIndex() == index ? metadata : write(metadata.withSwitchAt(index));
+    public Metadata writeUpgrades(Metadata metadata, FormatUpgrades upgrades) throws IOException {
+        return metadata.identity().upgrades().equals(upgrades) ? metadata : write(metadata.withUpgrades(upgrades));
     }
 
     /** Writes the older copy only, for news whose loss harms nobody. Returns what it wrote. */

@@ -6,14 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code members.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub verifies them, and the thread that writes
+ * {@code members.txt}, {@code configuration.txt}, {@code formats.txt} and {@code time.txt} of a running node. The scrub verifies them, and the thread that writes
  * them repairs them from memory, so a repair never overwrites a newer version.
  */
-public record StateFiles(MembersFile members, FormatsFile formats, TimeFile time) {
-    /** The files in the data directory of node {@code self}. Nothing is read yet. */
+public record StateFiles(MembersFile members, ConfigurationFile configuration, FormatsFile formats, TimeFile time) {
+    /** The files in the data directory of node {@code self}. Only {@code configuration.txt} is read. */
     public static StateFiles of(Disk disk, String folder, int self) {
         return new StateFiles(
-                new MembersFile(disk, folder, self), new FormatsFile(disk, folder), new TimeFile(disk, folder));
+                new MembersFile(disk, folder, self),
+                ConfigurationFile.read(disk, folder),
+                new FormatsFile(disk, folder),
+                new TimeFile(disk, folder));
     }
 
     /** Returns the path and the problem of each file that is corrupt, unreadable or missing. Any thread may call it. */
@@ -36,6 +39,6 @@ public record StateFiles(MembersFile members, FormatsFile formats, TimeFile time
     }
 
     private List<ChecksummedFile> files() {
-        return List.of(members.file(), formats.file(), time.file());
+        return List.of(members.file(), configuration.file(), formats.file(), time.file());
     }
 }

@@ -4,6 +4,7 @@ import io.tenure.model.SnapshotHeader;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.DirectoryScan;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -71,9 +72,9 @@ final class CorruptDirectory {
             return pairs.get(pairs.size() - 1);
         });
         if (metadataLost) {
-            long inLog =
-                    pairs.stream().mapToLong(pair -> pair.switchIndex).max().orElse(0);
-            metadata = metadata.withSwitchAt(Math.max(inLog, snapshot == null ? 0 : snapshot.switchIndex()));
+            FormatUpgrades inSnapshot = snapshot == null ? FormatUpgrades.NONE : FormatUpgrades.of(snapshot);
+            metadata = metadata.withUpgrades(
+                    pairs.stream().map(pair -> pair.upgrades).reduce(inSnapshot, FormatUpgrades::and));
         }
         if (snapshotProblem == null && snapshotNeeded() > 0 && snapshot == null) {
             snapshotProblem =

@@ -4,8 +4,8 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.RecordReader;
 import io.tenure.storage.format.Segment;
 import io.tenure.storage.format.SegmentFiles;
@@ -33,8 +33,8 @@ final class CorruptSegment implements SegmentScan.Findings {
     /** How many are damaged. */
     long damaged;
 
-    /** The index of the format upgrade if it is in this segment; otherwise 0. */
-    long switchIndex;
+    /** The format upgrades in this segment. */
+    FormatUpgrades upgrades = FormatUpgrades.NONE;
 
     /** How the reading of it has ended. */
     SegmentScan.Result result;
@@ -111,7 +111,7 @@ final class CorruptSegment implements SegmentScan.Findings {
 
     @Override
     public void entry(long entryIndex, Entry entry, boolean recordLost) {
-        switchIndex = Format.isSwitch(entry) ? entryIndex : switchIndex;
+        upgrades = upgrades.and(FormatUpgrades.of(entryIndex, entry));
         if (recordLost && entry.kind() == Entry.Kind.WRITE) {
             tagsLostUpTo = entryIndex;
         }

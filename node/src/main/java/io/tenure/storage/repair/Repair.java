@@ -8,8 +8,8 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFullException;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
 import io.tenure.storage.format.Metadata;
@@ -251,7 +251,7 @@ public final class Repair implements AutoCloseable {
                 replacement = !isOther && agreement == LogAgreement.AGREES ? place.trust(log.at(index)) : null;
             }
             if (replacement != null) {
-                noteSwitch(Format.isSwitch(replacement.entry()) ? index : 0);
+                noteUpgrades(FormatUpgrades.of(index, replacement.entry()));
                 replacements.put(index, replacement);
                 needs = null;
                 keepWhatFollows(index + 1);
@@ -437,10 +437,12 @@ public final class Repair implements AutoCloseable {
         return changed;
     }
 
-    /** Before something of a later format is put in the folder; 0 if it is of the first. */
-    private void noteSwitch(long index) throws IOException {
-        if (index > 0 && !scan.metadataLost) {
-            scan.metadata = new MetadataFiles(disk, folder.path()).writeSwitch(scan.metadata, index);
+    /** Before something of a later format is put in the folder. */
+    private void noteUpgrades(FormatUpgrades more) throws IOException {
+        if (!more.equals(FormatUpgrades.NONE) && !scan.metadataLost) {
+            scan.metadata = new MetadataFiles(disk, folder.path())
+                    .writeUpgrades(
+                            scan.metadata, scan.metadata.identity().upgrades().and(more));
         }
     }
 
@@ -474,7 +476,7 @@ public final class Repair implements AutoCloseable {
     /** Puts the verified snapshot in its place; false if it can't be told yet whether the log goes on after it. */
     private boolean place(SnapshotHeader header) throws IOException {
         EntryId last = header.last();
-        noteSwitch(header.switchIndex());
+        noteUpgrades(FormatUpgrades.of(header));
         MetadataFiles files = new MetadataFiles(disk, folder.path());
         boolean reached = scan.lastIndex() >= last.index() && scan.snapshotNeeded() > 0;
         boolean isBase = scan.metadata.logStart().base().equals(last);

@@ -1,5 +1,6 @@
 package io.tenure.storage.snapshot;
 
+import io.tenure.model.ClusterState;
 import io.tenure.model.Receipt;
 import io.tenure.model.Receipts;
 import io.tenure.model.SessionRecord;
@@ -87,7 +88,10 @@ public final class SnapshotReader implements AutoCloseable {
     private long[] header = new long[5];
     private long switchIndex;
     private long timeMillis;
-    private long restoredAt;
+
+    /** Null unless the snapshot has format 3. */
+    private ThirdFormatHeader third;
+
     private EntryId last = EntryId.NONE;
     private long values;
     private long claimedValues;
@@ -325,7 +329,15 @@ public final class SnapshotReader implements AutoCloseable {
 
     private void visitLine(int start, int end, SnapshotVisitor visitor) {
         if (headerLines < header.length) {
-            readHeaderLine(textOf(start, end), visitor);
+            readHeaderLine(textOf(start, end));
+            beginIfComplete(visitor);
+        } else if (!isHeaderComplete()) {
+            try {
+                third.read(bytes, start, end, last.index());
+            } catch (IllegalArgumentException | MalformedLineException e) {
+                throw damaged(e.getMessage());
+            }
+            beginIfComplete(visitor);
         } else if (startsWith(start, SnapshotWriter.SET)) {
             byte[] keyValue = value(start, end);
             if (lastValue != null && KeyOrder.ofSnapshot(switchIndex).compare(lastValue, keyValue) >= 0) {
@@ -359,16 +371,17 @@ public final class SnapshotReader implements AutoCloseable {
         return KeyValue.stamp(parser.keyValue(), revision, parser.deadlineMillis());
     }
 
-    private void readHeaderLine(String text, SnapshotVisitor visitor) {
-        switch (headerLines) {
+    private void readHeaderLine(String text) {
+        switch (headerLines++) {
             case 0 -> {
-                if (text.equals(Format.SNAPSHOT + Format.LATEST)) {
+                if (text.equals(Format.SNAPSHOT + Format.SECOND)) {
                     header = new long[header.length + 1];
-                } else if (text.equals(Format.SNAPSHOT + Format.RESTORED)) {
-                    header = new long[header.length + 2];
+                } else if (text.equals(Format.SNAPSHOT + Format.THIRD)) {
+                    header = new long[header.length + 1];
+                    third = new ThirdFormatHeader();
                 } else if (!text.equals(Format.SNAPSHOT + Format.FIRST)) {
-                    throw damaged('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or " + Format.LATEST + ", not \""
-                            + text + '"');
+                    throw damaged('"' + Format.SNAPSHOT + Format.FIRST + "\" expected, or up to " + Format.LATEST
+                            + ", not \"" + text + '"');
                 }
             }
             case 1 -> {
@@ -381,15 +394,16 @@ public final class SnapshotReader implements AutoCloseable {
             case 2 -> header[2] = mark(text, SnapshotWriter.LEASE, Long.MAX_VALUE);
             case 3 -> header[3] = mark(text, SnapshotWriter.EVICTED, last.index());
             case 4 -> header[4] = mark(text, SnapshotWriter.TAGS_LOST, last.index());
-            case 5 -> readSwitchAndTime(text);
-            default -> {
-                restoredAt = mark(text, SnapshotWriter.RESTORED, last.index());
-                if (restoredAt == 0) {
-                    throw damaged("no entry has index 0");
-                }
-            }
+            default -> readSwitchAndTime(text);
         }
-        if (++headerLines == header.length) {
+    }
+
+    private boolean isHeaderComplete() {
+        return headerLines == header.length && (third == null || third.isComplete());
+    }
+
+    private void beginIfComplete(SnapshotVisitor visitor) {
+        if (isHeaderComplete()) {
             visitor.begin(header());
             if (claimedValues > 0) {
                 visitor.expect(claimedValues);
@@ -412,10 +426,18 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     private SnapshotHeader header() {
-        if (headerLines < header.length) {
+        if (!isHeaderComplete()) {
             throw damaged("the header of the file is incomplete");
         }
-        return new SnapshotHeader(last, header[2], header[3], header[4], switchIndex, timeMillis, restoredAt);
+        return new SnapshotHeader(
+                last,
+                header[2],
+                header[3],
+                header[4],
+                switchIndex,
+                timeMillis,
+                third == null ? 0 : third.restoredAt(),
+                third == null ? ClusterState.NONE : third.cluster());
     }
 
     private long mark(String text, String word, long max) {

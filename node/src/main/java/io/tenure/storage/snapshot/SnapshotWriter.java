@@ -12,6 +12,7 @@ import io.tenure.storage.entry.LineFormat;
 import io.tenure.storage.entry.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
@@ -28,7 +29,6 @@ public final class SnapshotWriter implements AutoCloseable {
     public static final String TEMPORARY = "snapshot.tmp";
 
     static final String SWITCH = "switchIndex ";
-    static final String RESTORED = "restoredAt ";
     static final String TIME = " time ";
     static final String LAST = "last ";
     static final String LEASE = "leasePromisedMillisMax ";
@@ -69,8 +69,9 @@ public final class SnapshotWriter implements AutoCloseable {
         this.path = folder + '/' + TEMPORARY;
         file = disk.openNew(path);
         switchIndex = header.switchIndex();
+        boolean isThird = header.cluster().upgradeIndex() > 0;
         ascii(Format.SNAPSHOT)
-                .number(switchIndex == 0 ? Format.FIRST : header.restoredAt() == 0 ? Format.LATEST : Format.RESTORED)
+                .number(switchIndex == 0 ? Format.FIRST : isThird ? Format.THIRD : Format.SECOND)
                 .line();
         ascii(LAST)
                 .number(header.last().index())
@@ -86,8 +87,9 @@ public final class SnapshotWriter implements AutoCloseable {
                 ascii(TIME).number(header.timeMillis());
             }
             line();
-            if (header.restoredAt() > 0) {
-                ascii(RESTORED).number(header.restoredAt()).line();
+            if (isThird) {
+                byte[] lines = ThirdFormatHeader.textOf(header).getBytes(StandardCharsets.UTF_8);
+                add(lines, 0, lines.length);
             }
         }
     }

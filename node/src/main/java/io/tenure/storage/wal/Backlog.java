@@ -6,6 +6,7 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.Persist;
 import io.tenure.storage.disk.DiskFullException;
 import io.tenure.storage.entry.Format;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -57,7 +58,7 @@ final class Backlog {
      *
      * @throws DiskFullException if there is no room; the same call goes on from there
      */
-    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<Long> noteSwitch) throws IOException {
+    void writeEntries(Step<EntryId> install, Step<Long> truncate, Step<FormatUpgrades> noteUpgrade) throws IOException {
         while (!waiting.isEmpty()) {
             Persist persist = waiting.peek();
             if (entriesTaken == 0 && persist.install() != null) {
@@ -68,7 +69,7 @@ final class Backlog {
                 flush();
                 truncate.take(persist.truncateFrom());
             }
-            append(persist, noteSwitch);
+            append(persist, noteUpgrade);
             hardState = persist.hardState() != null ? persist.hardState() : hardState;
             entriesTaken = 0;
             waiting.remove();
@@ -96,7 +97,7 @@ final class Backlog {
         hardState = null;
     }
 
-    private void append(Persist persist, Step<Long> noteSwitch) throws IOException {
+    private void append(Persist persist, Step<FormatUpgrades> noteUpgrade) throws IOException {
         List<Entry> entries = persist.entries();
         if (entries.isEmpty()) {
             return;
@@ -112,8 +113,8 @@ final class Backlog {
             log.roll();
         }
         for (; entriesTaken < entries.size(); entriesTaken++) {
-            if (Format.isSwitch(entries.get(entriesTaken))) {
-                noteSwitch.take(persist.firstIndex() + entriesTaken);
+            if (Format.upgradeOf(entries.get(entriesTaken)) != 0) {
+                noteUpgrade.take(FormatUpgrades.of(persist.firstIndex() + entriesTaken, entries.get(entriesTaken)));
             }
             while (!batch.add(entries.get(entriesTaken), log.active(), log.forcedIndex())) {
                 log.write(batch);

@@ -4,13 +4,16 @@ import io.tenure.cluster.KnownPeer;
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Persist;
 import io.tenure.raft.SnapshotChunk;
 import io.tenure.raft.TimeReading;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.FormatsFile;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.LogStart;
@@ -43,7 +46,7 @@ public final class Journal implements AutoCloseable {
     private boolean failed;
 
     /** Of the snapshot that takes the place of the log. */
-    private long installedSwitchIndex;
+    private FormatUpgrades installedUpgrades = FormatUpgrades.NONE;
 
     private Journal(LogDirectory folder, JournalLimits limits, Closeable lock, JournalRecovery.Opened opened) {
         this.folder = folder;
@@ -112,7 +115,7 @@ public final class Journal implements AutoCloseable {
     public boolean finishWrite() {
         return run("write", () -> {
             try {
-                backlog.writeEntries(this::putInPlace, this::truncate, this::noteSwitch);
+                backlog.writeEntries(this::putInPlace, this::truncate, this::noteUpgrades);
                 if (backlog.hardState() != null) {
                     metadata = metadataFiles.write(metadata.withHardState(backlog.hardState()));
                 }
@@ -210,6 +213,16 @@ public final class Journal implements AutoCloseable {
         if (!allowed.equals(file.noted())) {
             noteIfRoom("record the formats of the peers", () -> {
                 file.write(allowed);
+                return metadata;
+            });
+        }
+    }
+
+    /** Records what this node knows of the members, unless {@code file} has it already. */
+    void noteMembers(ConfigurationFile file, MemberView members) {
+        if (!file.has(members)) {
+            noteIfRoom("record the members", () -> {
+                file.write(members);
                 return metadata;
             });
         }
@@ -442,13 +455,13 @@ public final class Journal implements AutoCloseable {
         }
         log.verify(from - 1);
         log.truncate(from);
-        if (from <= metadata.identity().switchIndex()) {
-            noteSwitch(0);
-        }
+        metadata = metadataFiles.writeUpgrades(
+                metadata, metadata.identity().upgrades().before(from));
     }
 
-    private void noteSwitch(long index) throws IOException {
-        metadata = metadataFiles.writeSwitch(metadata, index);
+    private void noteUpgrades(FormatUpgrades more) throws IOException {
+        metadata = metadataFiles.writeUpgrades(
+                metadata, metadata.identity().upgrades().and(more));
     }
 
     private void putInPlace(EntryId last) throws IOException {
@@ -456,14 +469,12 @@ public final class Journal implements AutoCloseable {
             if (!last.equals(snapshots.verified())) {
                 throw new IllegalStateException("installation of " + last + "; verified is " + snapshots.verified());
             }
-            installedSwitchIndex = snapshots.verify().header().switchIndex();
-            if (installedSwitchIndex > 0) {
-                noteSwitch(installedSwitchIndex);
-            }
+            installedUpgrades = FormatUpgrades.of(snapshots.verify().header());
+            noteUpgrades(installedUpgrades);
             metadata = metadataFiles.write(metadata.withInstall(last));
             snapshots.install();
         }
         log.reset(LogStart.after(last));
-        metadata = metadataFiles.write(metadata.withInstalled().withSwitchAt(installedSwitchIndex));
+        metadata = metadataFiles.write(metadata.withInstalled().withUpgrades(installedUpgrades));
     }
 }

@@ -7,10 +7,10 @@ import io.tenure.raft.HardState;
 import io.tenure.raft.RaftLog;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
-import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.DirectoryScan;
+import io.tenure.storage.format.FormatUpgrades;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
@@ -60,7 +60,7 @@ final class JournalRecovery {
     private SnapshotHeader snapshot = NO_SNAPSHOT;
     private long commitIndex;
     private long tagsLostUpTo;
-    private long switchIndex;
+    private FormatUpgrades upgrades;
 
     /** What was found in the pair that was read last, in the end the current one. */
     private SegmentScan.Result found;
@@ -104,7 +104,7 @@ final class JournalRecovery {
         folder.finishSteps(metadata);
         tagsLostUpTo = metadata.tagsLostUpTo();
         readSnapshot();
-        switchIndex = snapshot.switchIndex();
+        upgrades = FormatUpgrades.of(snapshot);
         log = new RaftLog(metadata.logStart().base());
         commitIndex = Math.max(metadata.committed(), snapshot.last().index());
         walk.readLog(metadata, commitIndex, Loading::new);
@@ -143,7 +143,7 @@ final class JournalRecovery {
             folder.deleteLeftovers();
             folder.forceNames();
             // The line of a switch may have been cut, or never written.
-            metadata = metadataFiles.writeSwitch(metadata, switchIndex);
+            metadata = metadataFiles.writeUpgrades(metadata, upgrades);
             return new LogFiles(disk, folder, rolled, active, text, index);
         } catch (IOException | RuntimeException e) {
             StorageException.closeAfter(e, text, index);
@@ -245,9 +245,10 @@ final class JournalRecovery {
 
         @Override
         public void entry(long index, Entry entry, boolean recordLost) {
-            switchIndex = Format.isSwitch(entry) ? index : switchIndex;
+            upgrades = upgrades.and(FormatUpgrades.of(index, entry));
             boolean isWrite = entry.kind() == Entry.Kind.WRITE
-                    || (switchIndex > 0 && !entry.opensTerm(log.last().term()));
+                    || (upgrades.secondIndex() > 0
+                            && !entry.opensTerm(log.last().term()));
             if (isWrite && recordLost) {
                 tagsLostUpTo = Math.max(tagsLostUpTo, index);
             }

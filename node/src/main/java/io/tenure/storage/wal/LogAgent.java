@@ -10,12 +10,14 @@ import io.tenure.model.WrittenSnapshot;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Input;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.FormatsFile;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.TimeFile;
@@ -137,7 +139,9 @@ public final class LogAgent implements Stage {
             PeerRepairs repairs,
             Consumer<PeerRepairs.Answer> answered,
             MemberFormats formats,
-            FormatsFile formatsFile) {}
+            FormatsFile formatsFile,
+            Supplier<MemberView> members,
+            ConfigurationFile configurationFile) {}
 
     /**
      * What the stage does for keys that expire, or are watched.
@@ -248,6 +252,9 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
+        // Before the entries, so that the file is never older than the log. The core publishes members before it queues
+        // their entry.
+        journal.noteMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
         // Only a time that has gone back must precede the entries; any other does not hold them up.
         if (taken == 0 || waited || time.millis() < keys.timeFile().noted().millis()) {

@@ -2,6 +2,7 @@ package io.tenure.storage.wal;
 
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.WrittenSnapshot;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Output;
 import io.tenure.raft.SnapshotChunk;
@@ -114,14 +115,16 @@ final class SnapshotWork {
     void store(SnapshotChunk chunk) {
         long wanted = journal.receive(chunk.last(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
         boolean complete = wanted == chunk.totalBytes();
+        Configuration configuration = null;
         if (complete) {
             ReceivedSnapshot content = journal.verifyReceived();
             complete = content != null;
             wanted = complete ? wanted : 0;
             if (complete) {
+                configuration = content.header().cluster().configuration();
                 received.accept(content);
             }
         }
-        completions.accept(new Input.ChunkStored(chunk.last(), wanted, complete));
+        completions.accept(new Input.ChunkStored(chunk.last(), wanted, complete, configuration));
     }
 }

@@ -17,6 +17,7 @@ import io.tenure.protocol.proto.Batch;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.protocol.proto.RequestVoteReply;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -25,6 +26,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.TimeReading;
 import io.tenure.raft.lease.OldLease;
 import io.tenure.raft.lease.Release;
+import io.tenure.storage.entry.ConfigurationText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -157,6 +159,7 @@ public final class PeerCodec {
                     .setEpoch(lease.epoch())
                     .setRemainingMillis(lease.remainingMillis()));
         }
+        reply.configurations().forEach(each -> encoded.addConfigurations(ConfigurationText.withPosition(each)));
         return encoded.setLongestOldLeaseMillis(longestMillis).build();
     }
 
@@ -191,7 +194,22 @@ public final class PeerCodec {
                 reply.getVoteGranted(),
                 reply.getRequestTerm(),
                 leases,
-                TimeReading.of(reply.getTimeTerm(), FieldChecks.timeMillis(what, reply.getTimeMillis())));
+                TimeReading.of(reply.getTimeTerm(), FieldChecks.timeMillis(what, reply.getTimeMillis())),
+                configurations(reply));
+    }
+
+    private static List<Configuration> configurations(RequestVoteReply reply) throws MalformedFrameException {
+        if (reply.getConfigurationsCount() > 2) {
+            throw malformed(
+                    "RequestVoteReply", reply.getConfigurationsCount() + " configurations; at most 2 are allowed");
+        }
+        try {
+            return reply.getConfigurationsList().stream()
+                    .map(ConfigurationText::parseWithPosition)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw malformed("RequestVoteReply", "a configuration: " + e.getMessage());
+        }
     }
 
     private AppendEntry encode(Message.AppendEntry append) {

@@ -28,8 +28,9 @@ import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Network;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -45,7 +46,6 @@ final class PeerLink {
     static final int REFUSALS_LASTING = 8;
 
     private final int peer;
-    private final HostPort address;
     private final Network network;
     private final Membership membership;
     private final HandshakeValidator validator;
@@ -88,14 +88,18 @@ final class PeerLink {
     /** Whether the link is lost, and it is not known yet whether the peer's process is gone. */
     private boolean asksWhetherGone;
 
-    private String lastProblem;
-    private int problemTimes;
+    /** The address of the latest attempt. */
+    private HostPort address;
+
+    /** The latest problem with each address, and how often in a row it has occurred. */
+    private final Map<HostPort, Problem> problems = new HashMap<>();
+
+    private record Problem(String text, int times) {}
     /** Written on the event loop, read anywhere. */
     private volatile String refusal = "";
 
     PeerLink(
             int peer,
-            HostPort address,
             Network network,
             Membership membership,
             PeerLinkLimits limits,
@@ -103,7 +107,6 @@ final class PeerLink {
             FrameEncoder encoder,
             Consumer<Input> linkEvents) {
         this.peer = peer;
-        this.address = address;
         this.network = network;
         this.membership = membership;
         this.validator = new HandshakeValidator(membership.self());
@@ -200,7 +203,7 @@ final class PeerLink {
 
     private void tellOfOldProgram() {
         if (refusal.isEmpty()) {
-            refusal = "node " + peer + " runs a version that can't read format " + Format.LATEST
+            refusal = "node " + peer + " runs a version that can't read format " + (formatRead + 1)
                     + ", to which the log was upgraded. It receives no more entries until you upgrade it";
             LOGGER.error("{}", refusal);
         }
@@ -246,13 +249,16 @@ final class PeerLink {
             return;
         }
         attempting = true;
+        List<HostPort> addresses = membership.addressesOf(peer);
+        address = addresses.get(failures % addresses.size());
         if (NetUtil.isValidIpV4Address(address.host()) || NetUtil.isValidIpV6Address(address.host())) {
             connect(address.resolve());
             return;
         }
-        int attempt = failures;
+        int attempt = failures / addresses.size();
+        HostPort named = address;
         network.resolver().execute(() -> {
-            InetSocketAddress resolved = address.resolve(attempt);
+            InetSocketAddress resolved = named.resolve(attempt);
             network.loop().execute(() -> connect(resolved));
         });
     }
@@ -302,7 +308,8 @@ final class PeerLink {
 
     private Hello hello() {
         NodeIdentity self = membership.self();
-        return Hello.newBuilder()
+        return membership
+                .addTo(Hello.newBuilder())
                 .setProtocolVersion(ProtocolVersion.CURRENT)
                 .setRole(ConnectionRole.PEER)
                 .setClusterId(self.clusterId())
@@ -314,7 +321,6 @@ final class PeerLink {
                 .setTargetNodeId(peer)
                 .setFormatRead(Format.LATEST)
                 .setFormatAllowed(membership.known().formats().own())
-                .addAllMembers(membership.members())
                 .build();
     }
 
@@ -322,7 +328,7 @@ final class PeerLink {
         attempting = false;
         connecting = null;
         failures = 0;
-        lastProblem = null;
+        problems.clear();
         refusal = "";
         if (closed) {
             close(channel);
@@ -362,8 +368,11 @@ final class PeerLink {
             return;
         }
         // Once for each problem, not for each attempt.
-        problemTimes = Objects.equals(problem, lastProblem) ? problemTimes + 1 : 1;
-        lastProblem = problem;
+        int problemTimes = problems.merge(
+                        address,
+                        new Problem(problem, 1),
+                        (last, next) -> last.text.equals(problem) ? new Problem(problem, last.times + 1) : next)
+                .times;
         refusal = refused ? "can't connect to node " + peer + " at " + address + ": " + problem : "";
         if (refused && problemTimes == REFUSALS_LASTING) {
             // What is wrong is most likely wrong here, and stays so until somebody sees to it.
@@ -412,6 +421,9 @@ final class PeerLink {
             } else if (event instanceof HandshakeEvent.Refused refusal) {
                 problem = refusal.reason();
                 refused = true;
+                if (refusal.reply() != null && membership.provesRemoval(refusal.reply())) {
+                    linkEvents.accept(new Input.Removed());
+                }
             }
         }
 

@@ -8,14 +8,17 @@ import io.tenure.cluster.RedisAddresses;
 import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.Input;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.PeerMessage;
 import io.tenure.transport.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -29,7 +32,16 @@ public final class PeerLinks implements PeerSender {
     private final EventLoop loop;
     private final PeerCodec codec;
     private final KnownPeers known;
-    private final SortedMap<Integer, PeerLink> links = new TreeMap<>();
+    private final Membership membership;
+    private final IntFunction<PeerLink> newLink;
+
+    /** The event loop replaces the map, and never changes it. */
+    private volatile SortedMap<Integer, PeerLink> links = new TreeMap<>();
+
+    /** Only the event loop uses these two. */
+    private boolean isOpen;
+
+    private boolean isClosed;
 
     /** What a turn sent to one peer. */
     private record Outgoing(PeerLink link, List<PeerFrame> frames, int bytes) {}
@@ -47,22 +59,49 @@ public final class PeerLinks implements PeerSender {
             RandomGenerator jitter,
             Consumer<Input> linkEvents) {
         this.loop = network.loop();
-        int self = membership.self().nodeId();
-        this.codec = new PeerCodec(self);
+        this.codec = new PeerCodec(membership.self().nodeId());
+        this.membership = membership;
         FrameEncoder encoder = new FrameEncoder();
-        membership.peerAddresses().forEach((peer, address) -> {
-            if (peer != self) {
-                PeerLink link = new PeerLink(peer, address, network, membership, limits, jitter, encoder, linkEvents);
-                links.put(peer, link);
+        newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, encoder, linkEvents);
+        this.known = membership.known();
+        known.onShutOut(peer -> Optional.ofNullable(links.get(peer)).ifPresent(PeerLink::disconnect));
+        membership.onChange(this::updateLinks);
+        updateLinks();
+    }
+
+    private void updateLinks() {
+        if (isClosed) {
+            return;
+        }
+        SortedMap<Integer, PeerLink> before = links;
+        SortedMap<Integer, PeerLink> next = new TreeMap<>();
+        membership
+                .peers()
+                .forEach(peer -> next.put(peer, before.containsKey(peer) ? before.get(peer) : newLink.apply(peer)));
+        links = next;
+        before.forEach((peer, link) -> {
+            if (!next.containsKey(peer)) {
+                link.close();
             }
         });
-        this.known = membership.known();
-        known.onShutOut(peer -> links.get(peer).disconnect());
+        next.forEach((peer, link) -> {
+            if (isOpen && !before.containsKey(peer)) {
+                link.open();
+            }
+        });
+    }
+
+    @Override
+    public void follow(MemberView members) {
+        loop.execute(() -> membership.follow(members));
     }
 
     /** Begins to connect to all peers. */
     public void open() {
-        loop.execute(() -> links.values().forEach(PeerLink::open));
+        loop.execute(() -> {
+            isOpen = true;
+            links.values().forEach(PeerLink::open);
+        });
     }
 
     /** Tries at once to connect to {@code peer}, if no link is up and none is being made. Any thread. */
@@ -89,6 +128,7 @@ public final class PeerLinks implements PeerSender {
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         loop.execute(() -> {
+            isClosed = true;
             links.values().forEach(PeerLink::close);
             closed.complete(null);
         });
@@ -98,16 +138,16 @@ public final class PeerLinks implements PeerSender {
     @Override
     public boolean send(int peer, PeerMessage message) {
         PeerLink link = links.get(peer);
-        if (link == null) {
-            throw new IllegalArgumentException("node " + peer + " is not a peer; peers are " + links.keySet());
-        }
-        return link.isOpenForMessages() && link.offer(codec.encode(message));
+        return link != null && link.isOpenForMessages() && link.offer(codec.encode(message));
     }
 
     /** Nothing is sent from now on: else the peer would catch up, and seem well for as long as its connections still last. */
     @Override
     public void shutOut(int peer) {
         PeerLink link = links.get(peer);
+        if (link == null) {
+            return;
+        }
         link.silence();
         loop.execute(() -> {
             if (!known.shutOut(peer)) {

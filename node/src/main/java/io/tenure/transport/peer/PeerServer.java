@@ -16,6 +16,7 @@ import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.raft.Configuration;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
@@ -44,6 +45,9 @@ public final class PeerServer {
 
     private static final int STRANGERS_MAX = 16;
 
+    /** Connections that may be open at once: each peer's old and new one, and some that have not sent their handshake yet. */
+    public static final int OPEN_MAX = 2 * Configuration.MEMBERS_MAX + STRANGERS_MAX;
+
     private final Network network;
     private final Membership membership;
     private final HandshakeValidator validator;
@@ -71,6 +75,15 @@ public final class PeerServer {
         this.connected = connected;
         this.log = new RateLimitedLog(LOGGER, network.clock());
         this.comings = new RateLimitedLog(LOGGER, network.clock());
+        // A removed node connects again, and so learns that it was removed.
+        membership.onChange(() -> {
+            Map.copyOf(newest).forEach((peer, channel) -> {
+                if (membership.isRemoved(peer)) {
+                    close(channel);
+                }
+            });
+            inbox.forget(membership::isRemoved);
+        });
         membership.known().onShutOut(peer -> {
             Channel channel = newest.get(peer);
             if (channel != null) {
@@ -84,19 +97,13 @@ public final class PeerServer {
         redis = addresses;
     }
 
-    /** Connections that may be open here at once: each peer's old and new one, and some strangers who have not said yet who they are. */
-    public static int openMax(int members) {
-        return 2 * members + STRANGERS_MAX;
-    }
-
     /**
      * Listens; not to be called on the event loop.
      *
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        int openMax = openMax(membership.peerAddresses().size());
-        listener = Listener.open(network, bind, "peers", openMax, this::accept);
+        listener = Listener.open(network, bind, "peers", OPEN_MAX, this::accept);
     }
 
     /** Puts in place what handles a new connection. */
@@ -149,6 +156,7 @@ public final class PeerServer {
                 if (older != null) {
                     close(older);
                 }
+                membership.onAdmitted(accepted.hello());
                 connected.accept(from);
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 log.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());

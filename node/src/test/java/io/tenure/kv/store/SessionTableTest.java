@@ -7,6 +7,7 @@ import io.tenure.model.SessionRecord;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -358,7 +359,7 @@ class SessionTableTest {
     void aNoOpWithoutATagHasLostItUnlessItOpensItsTerm() {
         SessionTable table = new SessionTable(4, 16);
         table.onAppend(1, LineEncoder.noOp(0));
-        table.onAppend(2, LineEncoder.formatSwitch(0));
+        table.onAppend(2, LineEncoder.formatUpgrade(Format.SECOND, 0));
         table.onCommit(2);
         table.onAppend(3, LineEncoder.noOp(1));
         assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.NEW);

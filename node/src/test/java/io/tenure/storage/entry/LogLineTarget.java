@@ -38,7 +38,13 @@ public final class LogLineTarget {
 
     private static Entry encodeAgain(LineParser parser) {
         if (parser.operation() == Operation.FORMAT) {
-            return LineEncoder.formatSwitch(parser.term());
+            return LineEncoder.formatUpgrade(parser.format(), parser.term());
+        }
+        if (parser.operation() == Operation.MEMBERS) {
+            return LineEncoder.members(ConfigurationText.parse(parser.text()), parser.term());
+        }
+        if (parser.operation() == Operation.USER) {
+            return LineEncoder.user(parser.text(), parser.term());
         }
         if (parser.format() == Format.FIRST) {
             return parser.hasChange()

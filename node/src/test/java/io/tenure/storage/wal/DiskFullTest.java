@@ -18,10 +18,12 @@ import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.WrittenSnapshot;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
@@ -30,6 +32,7 @@ import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unforced;
 import io.tenure.storage.entry.IndexRecord;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.FormatsFile;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.snapshot.SnapshotFileTest;
@@ -72,7 +75,9 @@ final class DiskFullTest {
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, FOLDER)),
+                        new FormatsFile(disk, FOLDER),
+                        () -> MemberView.of(Configuration.ofVoters(List.of(0))),
+                        ConfigurationFile.read(disk, FOLDER)),
                 new LogAgent.Keys(
                         new PendingClusterTime(TimeReading.ZERO, () -> {}),
                         new TimeFile(disk, FOLDER),

@@ -13,7 +13,9 @@ import io.tenure.cluster.PeerRepairs;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.PendingClusterTime;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Output;
 import io.tenure.raft.Persist;
 import io.tenure.raft.TimeReading;
@@ -21,6 +23,7 @@ import io.tenure.stage.Inbox;
 import io.tenure.storage.disk.CrashDisk;
 import io.tenure.storage.disk.CrashDisk.Unforced;
 import io.tenure.storage.entry.IndexRecord;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.FormatsFile;
 import io.tenure.storage.format.TimeFile;
@@ -72,7 +75,9 @@ final class LogAgentTest {
                         new PeerRepairs(() -> {}, () -> {}),
                         answer -> {},
                         new MemberFormats(2, Map.of(), () -> {}),
-                        new FormatsFile(disk, FOLDER)),
+                        new FormatsFile(disk, FOLDER),
+                        () -> MemberView.of(Configuration.ofVoters(List.of(0))),
+                        ConfigurationFile.read(disk, FOLDER)),
                 new LogAgent.Keys(time, timeFile, history, history::answer),
                 new DiskWatch(disk, FOLDER, () -> nowNanos, 1 << 20, () -> 0, spaces::add));
     }

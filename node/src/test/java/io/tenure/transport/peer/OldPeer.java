@@ -10,6 +10,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.SessionTag;
@@ -68,7 +69,7 @@ public final class OldPeer {
                 carrying(1, line("SET a 1 3", 7), line("SET a 1 3", Entry.NO_SESSION), LineEncoder.noOp(3));
         carrying(
                         2,
-                        LineEncoder.formatSwitch(3),
+                        LineEncoder.formatUpgrade(Format.SECOND, 3),
                         line("NO-OP 3", SessionTag.judged(7, false)),
                         line("DEL a 3", Entry.NO_SESSION),
                         line("SET a \\xff 3", Entry.NO_SESSION))

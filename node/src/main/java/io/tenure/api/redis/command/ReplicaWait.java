@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements WAIT, which counts the followers that have the connection's writes. A majority has synced every
+ * Implements WAIT, which counts the voting followers that have the connection's writes. A majority has synced every
  * acknowledged write, so the members are polled only if the client asks for more than a majority.
  */
 final class ReplicaWait {
@@ -28,7 +28,7 @@ final class ReplicaWait {
     private ReplicaWait(Session session, long wanted, long millis) {
         this.session = session;
         this.node = session.port().node();
-        this.wanted = Math.min(wanted, node.cluster().clientAddresses().size() - 1);
+        this.wanted = Math.min(wanted, voters(node).size() - 1);
         endNanos = node.network().clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
@@ -47,7 +47,12 @@ final class ReplicaWait {
     }
 
     private static int ofMajority(Session session) {
-        return session.port().node().cluster().clientAddresses().size() / 2;
+        return voters(session.port().node()).size() / 2;
+    }
+
+    /** A write is on a majority of each half of a joint configuration, so it is enough to count the new one. */
+    private static List<Integer> voters(RedisNode node) {
+        return node.cluster().members().current().idsOf(io.tenure.raft.Member::isInNewHalf);
     }
 
     private CompletableFuture<Reply> run() {
@@ -68,7 +73,7 @@ final class ReplicaWait {
             return;
         }
         pauseMillis = (int) Math.min(leftMillis, Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis + 1));
-        CompletableFuture<?>[] round = node.cluster().clientAddresses().keySet().stream()
+        CompletableFuture<?>[] round = voters(node).stream()
                 .filter(member -> !holders.contains(member))
                 .map(member -> session.forwarder()
                         .status(member, (int)

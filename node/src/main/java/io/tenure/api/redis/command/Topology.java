@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The cluster as one listener presents it to Redis clients: one master with all slots, and its replicas. The master is
@@ -26,9 +28,11 @@ public final class Topology {
         this.node = node;
         this.isCluster = isCluster;
         this.ownAddress = ownAddress;
-        for (int id : node.cluster().clientAddresses().keySet()) {
-            names.put(id, Sha1.of((node.cluster().clusterId() + "/" + id).getBytes(StandardCharsets.UTF_8)));
-        }
+    }
+
+    private String nameOf(int member) {
+        return names.computeIfAbsent(
+                member, id -> Sha1.of((node.cluster().clusterId() + "/" + id).getBytes(StandardCharsets.UTF_8)));
     }
 
     HostPort ownAddress() {
@@ -36,7 +40,7 @@ public final class Topology {
     }
 
     String ownName() {
-        return names.get(node.cluster().nodeId());
+        return nameOf(node.cluster().nodeId());
     }
 
     /** Null if this node is to be taken for the master. */
@@ -58,10 +62,14 @@ public final class Topology {
         int leader = node.status().get().leader();
         int master = elsewhere(leader) == null ? self : leader;
         List<Member> members = new ArrayList<>();
-        names.forEach((id, name) -> {
+        SortedSet<Integer> ids = new TreeSet<>(node.cluster().clientAddresses().keySet());
+        ids.add(self);
+        ids.add(master);
+        ids.forEach(id -> {
             HostPort address = id == self ? ownAddress : elsewhere(id);
             if (address != null) {
-                members.add(id == master ? 0 : members.size(), new Member(name, address, id == master, id == self));
+                members.add(
+                        id == master ? 0 : members.size(), new Member(nameOf(id), address, id == master, id == self));
             }
         });
         return members;

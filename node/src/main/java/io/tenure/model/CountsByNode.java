@@ -1,0 +1,19 @@
+package io.tenure.model;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** A counter for each node ID, because members come and go. Any thread may use it. */
+public final class CountsByNode {
+    private final Map<Integer, LongAdder> counts = new ConcurrentHashMap<>();
+
+    public void increment(int node) {
+        counts.computeIfAbsent(node, id -> new LongAdder()).increment();
+    }
+
+    public long of(int node) {
+        LongAdder count = counts.get(node);
+        return count == null ? 0 : count.sum();
+    }
+}

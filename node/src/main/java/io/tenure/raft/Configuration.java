@@ -1,0 +1,245 @@
+package io.tenure.raft;
+
+import io.tenure.raft.lease.Quorum;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * The members of a cluster as one {@code MEMBERS} entry of the log lists them, and all quorum arithmetic (docs/internals/membership.md).
+ * Until the first such entry, the list in the settings is the <em>founding</em> configuration. Immutable.
+ */
+public final class Configuration {
+    /** Voters and learners together. */
+    public static final int MEMBERS_MAX = 31;
+
+    public static final int NODE_ID_MAX = 9999;
+
+    /** The cluster UID of a founding configuration. */
+    public static final long NO_UID = 0;
+
+    private final EntryId position;
+    private final long clusterUid;
+    private final int nextId;
+    private final List<Integer> founders;
+    private final List<Member> members;
+    private final int[] ids;
+    private final Quorum quorum;
+    private final boolean isJoint;
+
+    /**
+     * Creates a configuration that is not in a log yet.
+     *
+     * @param clusterUid random, and the same in all configurations of a cluster
+     * @param nextId the lowest ID that a new member may have, because IDs are never reused
+     * @param founders the IDs of the founding configuration, which older versions compare in their handshakes
+     * @throws IllegalArgumentException if the IDs do not ascend, there are too many, or a half has no voter
+     */
+    public Configuration(long clusterUid, int nextId, List<Integer> founders, List<Member> members) {
+        this(EntryId.NONE, clusterUid, nextId, founders, members);
+    }
+
+    private Configuration(EntryId position, long clusterUid, int nextId, List<Integer> founders, List<Member> members) {
+        this.position = position;
+        this.clusterUid = clusterUid;
+        this.nextId = nextId;
+        this.founders = List.copyOf(founders);
+        this.members = List.copyOf(members);
+        ids = members.stream().mapToInt(Member::id).toArray();
+        requireAscendingIds(ids);
+        requireAscendingIds(founders.stream().mapToInt(Integer::intValue).toArray());
+        int[] oldHalf = positionsOf(Member::isInOldHalf);
+        int[] newHalf = positionsOf(Member::isInNewHalf);
+        if (oldHalf.length == 0 || newHalf.length == 0) {
+            throw new IllegalArgumentException("a configuration needs a voter in each half");
+        }
+        quorum = new Quorum(oldHalf, newHalf);
+        isJoint = !Arrays.equals(oldHalf, newHalf);
+    }
+
+    private void requireAscendingIds(int[] list) {
+        boolean isValid = list.length > 0 && list.length <= MEMBERS_MAX && nextId <= NODE_ID_MAX + 1;
+        for (int i = 0; i < list.length; i++) {
+            isValid &= list[i] > (i == 0 ? -1 : list[i - 1]) && list[i] < nextId;
+        }
+        if (!isValid) {
+            throw new IllegalArgumentException("the IDs " + Arrays.toString(list) + " must be 1 to " + MEMBERS_MAX
+                    + " ascending numbers below " + nextId);
+        }
+    }
+
+    private int[] positionsOf(Predicate<Member> test) {
+        return IntStream.range(0, ids.length)
+                .filter(at -> test.test(members.get(at)))
+                .toArray();
+    }
+
+    /** The founding configuration of these voters, which are in the order of their IDs. */
+    public static Configuration founding(List<Member> voters) {
+        List<Integer> founders = voters.stream().map(Member::id).toList();
+        return new Configuration(NO_UID, Collections.max(founders) + 1, founders, voters);
+    }
+
+    /** A founding configuration without addresses. */
+    public static Configuration ofVoters(Collection<Integer> ids) {
+        return founding(ids.stream().sorted().map(Member::founder).toList());
+    }
+
+    /** The same configuration, as the entry at that position. */
+    public Configuration at(EntryId entry) {
+        return new Configuration(entry, clusterUid, nextId, founders, members);
+    }
+
+    /** The configuration that follows this one with other members, which may be in any order. */
+    public Configuration withMembers(Collection<Member> others) {
+        List<Member> sorted =
+                others.stream().sorted(Comparator.comparingInt(Member::id)).toList();
+        return new Configuration(
+                clusterUid, Math.max(nextId, sorted.get(sorted.size() - 1).id() + 1), founders, sorted);
+    }
+
+    public Configuration withClusterUid(long uid) {
+        return new Configuration(position, uid, nextId, founders, members);
+    }
+
+    /** The configuration that completes this joint one. */
+    public Configuration leaveJoint() {
+        return withMembers(members.stream()
+                .filter(member -> member.role() != Member.Role.OUTGOING)
+                .map(member -> member.votes() ? member.as(Member.Role.VOTER) : member)
+                .toList());
+    }
+
+    /** Whether {@code next} is at most one joint step away, so that each of its quorums shares a node with each quorum of this one. */
+    boolean mayPrecede(Configuration next) {
+        return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf)) && !(isJoint && next.isJoint);
+    }
+
+    /** The entry that holds it; {@link EntryId#NONE} for a founding configuration. */
+    public EntryId position() {
+        return position;
+    }
+
+    /** Whether no log entry holds it. */
+    public boolean isFounding() {
+        return position.index() == 0;
+    }
+
+    /** Whether its entry has a later term than that of the other, or the same term and a higher index. */
+    public boolean isNewerThan(Configuration other) {
+        return !other.position.isAtLeastAsUpToDateAs(position);
+    }
+
+    public long clusterUid() {
+        return clusterUid;
+    }
+
+    public int nextId() {
+        return nextId;
+    }
+
+    public List<Integer> founders() {
+        return founders;
+    }
+
+    /** Voters and learners, in the order of their IDs. */
+    public List<Member> members() {
+        return members;
+    }
+
+    /** The IDs of voters and learners, in ascending order. */
+    public List<Integer> ids() {
+        return idsOf(member -> true);
+    }
+
+    /** The IDs of those that vote in either half, in ascending order. */
+    public List<Integer> voters() {
+        return idsOf(Member::votes);
+    }
+
+    public List<Integer> idsOf(Predicate<Member> test) {
+        return members.stream().filter(test).map(Member::id).toList();
+    }
+
+    /** Null if the node is not a member. */
+    public Member member(int id) {
+        int slot = slotOf(id);
+        return slot < 0 ? null : members.get(slot);
+    }
+
+    public boolean has(int id) {
+        return slotOf(id) >= 0;
+    }
+
+    /** Whether the node votes in either half. */
+    public boolean isVoter(int id) {
+        return has(id) && member(id).votes();
+    }
+
+    /** Whether the node is not a member and can never become one. That is final only if this configuration is committed. */
+    public boolean hasRemoved(int id) {
+        return !isFounding() && id < nextId && !has(id);
+    }
+
+    public boolean isJoint() {
+        return isJoint;
+    }
+
+    /** Whether the members whose IDs pass the test are a majority of each half. */
+    public boolean isQuorum(IntPredicate id) {
+        return quorum.isMetBy(slot -> id.test(ids[slot]));
+    }
+
+    /** The position of a node in {@link #members}; negative if it is not a member. */
+    public int slotOf(int id) {
+        return Arrays.binarySearch(ids, id);
+    }
+
+    /** Counts by {@link #slotOf}. */
+    public Quorum quorum() {
+        return quorum;
+    }
+
+    /** For each slot, the slot of the same member in an earlier configuration; negative for a new member. */
+    public int[] slotsIn(Configuration earlier) {
+        return Arrays.stream(ids).map(earlier::slotOf).toArray();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other == this
+                || (other instanceof Configuration that
+                        && position.equals(that.position)
+                        && clusterUid == that.clusterUid
+                        && nextId == that.nextId
+                        && founders.equals(that.founders)
+                        && members.equals(that.members));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(position, clusterUid, members);
+    }
+
+    /** For log messages, such as "voters [0, 2], incoming [3], outgoing [1]". */
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(", ");
+        for (Member.Role role : Member.Role.values()) {
+            List<Integer> some = idsOf(member -> member.role() == role);
+            boolean isNoun = role == Member.Role.VOTER || role == Member.Role.LEARNER;
+            if (!some.isEmpty()) {
+                text.add(role.name().toLowerCase(Locale.ROOT) + (isNoun ? "s " : " ") + some);
+            }
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,111 @@
+package io.tenure.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The configurations in a node's log, from the last committed one on. A node counts votes, commits and its lease by the newest, whether
+ * that is committed or not (docs/internals/membership.md, rule 1). Confined to the core's thread.
+ */
+final class ConfigurationLog {
+    private final RaftLog log;
+
+    /** The committed configuration, then the uncommitted ones. After a restart there may be several of those. */
+    private final List<Configuration> inLog = new ArrayList<>();
+
+    /** Configurations from outside the log. They only say whom to connect to, until the log has caught up with them. */
+    private final List<Configuration> hints = new ArrayList<>();
+
+    private boolean isRemoved;
+    private MemberView view;
+
+    ConfigurationLog(RaftLog log, Configuration committed) {
+        this.log = log;
+        inLog.add(committed);
+    }
+
+    Configuration newest() {
+        return inLog.get(inLog.size() - 1);
+    }
+
+    boolean isCommitted() {
+        return inLog.size() == 1;
+    }
+
+    /** The newest configuration and, until that is known to be committed, the one before it. The newest is last. */
+    List<Configuration> inForce() {
+        return List.copyOf(inLog.subList(Math.max(0, inLog.size() - 2), inLog.size()));
+    }
+
+    /** The voters and learners of these configurations. Of those in force, any may have been elected without this node's knowledge. */
+    static SortedSet<Integer> everyone(List<Configuration> configurations) {
+        SortedSet<Integer> ids = new TreeSet<>();
+        configurations.forEach(each -> ids.addAll(each.ids()));
+        return ids;
+    }
+
+    void onAppend(long index, Entry entry) {
+        Configuration next = entry.configuration();
+        if (next != null) {
+            inLog.add(next.at(new EntryId(index, entry.term())));
+            view = null;
+        }
+    }
+
+    void onTruncate(long fromIndex) {
+        while (newest().position().index() >= fromIndex) {
+            inLog.remove(inLog.size() - 1);
+            view = null;
+        }
+    }
+
+    void onCommit(long index) {
+        while (!isCommitted() && inLog.get(1).position().index() <= index) {
+            inLog.remove(0);
+            view = null;
+        }
+    }
+
+    /** A snapshot has replaced the log. Its configuration is null if it is from before the first change. */
+    void onInstall(Configuration ofSnapshot) {
+        Configuration committed = ofSnapshot == null ? inLog.get(0) : ofSnapshot;
+        inLog.clear();
+        inLog.add(committed);
+        view = null;
+    }
+
+    void addHint(Configuration hint) {
+        if (!hint.isFounding() && !hints.contains(hint)) {
+            hints.add(hint);
+            view = null;
+        }
+    }
+
+    void onRemoved() {
+        isRemoved = true;
+        view = null;
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
+    }
+
+    /** {@code keepsHints} is for a node that still waits for the members that they list. */
+    MemberView view(boolean keepsHints) {
+        if (!hints.isEmpty()
+                && !keepsHints
+                && hints.removeIf(hint -> log.last().isAtLeastAsUpToDateAs(hint.position()))) {
+            view = null;
+        }
+        if (view == null) {
+            List<Configuration> known = new ArrayList<>(inLog);
+            known.addAll(hints);
+            Configuration current =
+                    known.stream().reduce(newest(), (best, each) -> each.isNewerThan(best) ? each : best);
+            view = MemberView.of(current, inLog.get(0), known, isRemoved);
+        }
+        return view;
+    }
+}

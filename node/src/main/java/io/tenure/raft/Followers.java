@@ -1,0 +1,73 @@
+package io.tenure.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A leader's {@link Progress} for each other member of its newest configuration. Confined to the core's thread. */
+final class Followers {
+    private final NodeState node;
+    private Progress[] all = {};
+    private Progress[] voters = {};
+
+    Followers(NodeState node) {
+        this.node = node;
+        follow(node.log.lastIndex() + 1);
+    }
+
+    /**
+     * Follows the newest configuration. A member that it lacks is sent nothing from now on: if only that member had the entry that removes
+     * it, its longer log could keep all others from being elected.
+     *
+     * @param nextIndex the first entry to offer a new member
+     */
+    void follow(long nextIndex) {
+        Configuration configuration = node.configuration();
+        List<Progress> next = new ArrayList<>();
+        for (int id : configuration.idsOf(member -> member.id() != node.self())) {
+            Progress known = of(id);
+            Progress follower =
+                    known == null ? new Progress(id, 0, nextIndex, node.parameters.inflightBytesMax()) : known;
+            follower.slot = configuration.slotOf(id);
+            next.add(follower);
+        }
+        all = next.toArray(Progress[]::new);
+        voters = next.stream().filter(each -> configuration.isVoter(each.peer)).toArray(Progress[]::new);
+    }
+
+    /** Voters and learners. The caller must not change the array. */
+    Progress[] all() {
+        return all;
+    }
+
+    /** Those that vote in either half. The caller must not change the array. */
+    Progress[] voters() {
+        return voters;
+    }
+
+    /** Null if the node is not a member, or not any more. */
+    Progress of(int peer) {
+        for (Progress follower : all) {
+            if (follower.peer == peer) {
+                return follower;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the followers that pass the test are a quorum, together with the leader if {@code withSelf} is set. */
+    boolean areQuorum(boolean withSelf, Predicate<Progress> test) {
+        return node.configuration().isQuorum(id -> id == node.self() ? withSelf : test.test(of(id)));
+    }
+
+    /** Up to here a quorum holds the log durably. */
+    long quorumIndex() {
+        Configuration configuration = node.configuration();
+        long[] match = new long[all.length + 1];
+        for (Progress follower : all) {
+            match[follower.slot] = follower.matchIndex();
+        }
+        match[configuration.slotOf(node.self())] = node.durability.durableIndex();
+        return configuration.quorum().reached(match);
+    }
+}

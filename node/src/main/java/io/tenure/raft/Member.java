@@ -1,0 +1,56 @@
+package io.tenure.raft;
+
+/**
+ * One node of a {@link Configuration}. The core reads only the ID and the role.
+ *
+ * @param peerAddress host:port for other nodes; empty for a founding member whose address this node does not know
+ * @param clientAddress host:port for clients; empty like {@code peerAddress}
+ * @param region empty if it has none
+ * @param priority among the members that could lead, one with the highest priority is preferred
+ * @param incarnation the random ID of the data directory with which it joined; 0 for a founding member
+ * @param holdsReadLease reserved for read leases, so that they need no further format upgrade
+ */
+public record Member(
+        int id,
+        Role role,
+        String peerAddress,
+        String clientAddress,
+        String region,
+        int priority,
+        long incarnation,
+        boolean holdsReadLease) {
+    /** The halves of the configuration in which a member votes. */
+    public enum Role {
+        /** It votes in both halves. */
+        VOTER,
+        /** It receives the log, and votes in neither half. */
+        LEARNER,
+        /** It is being promoted, and votes in the new half. */
+        INCOMING,
+        /** It is being removed, and votes in the old half. */
+        OUTGOING
+    }
+
+    /** A founding voter of which only the ID is known. */
+    public static Member founder(int id) {
+        return new Member(id, Role.VOTER, "", "", "", 0, 0, false);
+    }
+
+    public Member as(Role other) {
+        return new Member(id, other, peerAddress, clientAddress, region, priority, incarnation, holdsReadLease);
+    }
+
+    /** Whether it votes in either half. */
+    public boolean votes() {
+        return role != Role.LEARNER;
+    }
+
+    /** Whether it votes once the change in progress is complete. Only such a member takes over leadership. */
+    public boolean isInNewHalf() {
+        return role == Role.VOTER || role == Role.INCOMING;
+    }
+
+    boolean isInOldHalf() {
+        return role == Role.VOTER || role == Role.OUTGOING;
+    }
+}

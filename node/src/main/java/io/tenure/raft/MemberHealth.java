@@ -1,0 +1,18 @@
+package io.tenure.raft;
+
+/**
+ * A member as the leader sees it.
+ *
+ * @param lagEntries how many entries of the leader's log it has not acknowledged
+ * @param promiseLeftNanos how long its lease promise still holds, or {@link #NONE}
+ * @param lastHeardNanos the age of the newest message that it has answered, or {@link #NONE}
+ * @param snapshotStoredBytes its progress with a snapshot of {@code snapshotTotalBytes}; both are 0 if it is sent none
+ */
+public record MemberHealth(
+        long lagEntries,
+        long promiseLeftNanos,
+        long lastHeardNanos,
+        long snapshotStoredBytes,
+        long snapshotTotalBytes) {
+    public static final long NONE = -1;
+}

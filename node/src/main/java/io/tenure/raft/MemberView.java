@@ -1,0 +1,36 @@
+package io.tenure.raft;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a node knows of the members, as the core publishes it. Immutable; each change makes a new instance.
+ *
+ * @param current the newest configuration that the node has heard of, which is ahead of its log while it catches up
+ * @param committed the newest configuration of its log that it knows to be committed
+ * @param contacts the members that it keeps connections to, by ID; they may include the node itself
+ * @param isRemoved whether a peer has said that a committed configuration has removed this node
+ */
+public record MemberView(
+        Configuration current, Configuration committed, SortedMap<Integer, Member> contacts, boolean isRemoved) {
+    /** The view of a node that knows only this configuration. */
+    public static MemberView of(Configuration only) {
+        return of(only, only, List.of(only), false);
+    }
+
+    /** The contacts are the members of {@code known}, with the addresses of the newest configuration that has them. */
+    public static MemberView of(
+            Configuration current, Configuration committed, List<Configuration> known, boolean isRemoved) {
+        SortedMap<Integer, Member> contacts = new TreeMap<>();
+        known.stream()
+                .sorted(Comparator.comparingLong(
+                                (Configuration each) -> each.position().term())
+                        .thenComparingLong(each -> each.position().index()))
+                .forEach(each -> each.members().forEach(member -> contacts.put(member.id(), member)));
+        contacts.keySet().removeIf(committed::hasRemoved);
+        return new MemberView(current, committed, Collections.unmodifiableSortedMap(contacts), isRemoved);
+    }
+}

@@ -1,0 +1,64 @@
+package io.tenure.raft;
+
+/** The rules by which a leader changes the configuration (docs/internals/membership.md, rules 2 and 4). */
+final class Reconfiguration {
+    private final NodeState node;
+    private final Leader leader;
+
+    Reconfiguration(NodeState node, Leader leader) {
+        this.node = node;
+        this.leader = leader;
+    }
+
+    /** Why {@code next} cannot be appended now; null if it can. */
+    Obstacle obstacleTo(Configuration next) {
+        Obstacle obstacle = obstacleToAnyChange();
+        if (obstacle != null) {
+            return obstacle;
+        }
+        if (node.configuration().isJoint()) {
+            return Obstacle.of(Obstacle.Kind.CHANGE_IN_PROGRESS);
+        }
+        if (!node.configuration().mayPrecede(next)) {
+            throw new IllegalArgumentException(next + " is more than one step away from " + node.configuration());
+        }
+        for (int learner : next.idsOf(member -> member.role() == Member.Role.INCOMING)) {
+            Obstacle.Kind kind = obstacleToPromotion(leader.progressOf(learner));
+            if (kind != null) {
+                return Obstacle.of(kind, learner);
+            }
+        }
+        return next.isQuorum(this::responds)
+                ? null
+                : new Obstacle(Obstacle.Kind.NO_QUORUM, next.idsOf(member -> member.votes() && !responds(member.id())));
+    }
+
+    /** Otherwise two leaders could append different changes whose quorums share no node. */
+    private Obstacle obstacleToAnyChange() {
+        if (!leader.hasCommittedOwnEntry()) {
+            return Obstacle.of(Obstacle.Kind.NEW_LEADER);
+        }
+        return node.members.isCommitted() ? null : Obstacle.of(Obstacle.Kind.CHANGE_IN_PROGRESS);
+    }
+
+    /** A learner's promise must be fresh, so that counting it does not shorten the lease. */
+    private Obstacle.Kind obstacleToPromotion(Progress learner) {
+        if (learner == null || !leader.isAnsweredBy(learner)) {
+            return Obstacle.Kind.LEARNER_SILENT;
+        }
+        if (learner.isDiskFull() || !node.memory.hasRoomAt(learner.peer)) {
+            return Obstacle.Kind.LEARNER_FULL;
+        }
+        boolean isNear = learner.wasCaughtUpSince(node.now - node.timing().electionTimeoutMinNanos());
+        return isNear && !learner.isLagging() ? null : Obstacle.Kind.LEARNER_BEHIND;
+    }
+
+    private boolean responds(int member) {
+        return member == node.self() || leader.isAnsweredBy(leader.progressOf(member));
+    }
+
+    /** Whether a joint configuration is committed, so that the change can be completed. */
+    boolean mayLeaveJoint() {
+        return node.configuration().isJoint() && obstacleToAnyChange() == null;
+    }
+}

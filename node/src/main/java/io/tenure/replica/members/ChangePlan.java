@@ -1,0 +1,219 @@
+package io.tenure.replica.members;
+
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.MemberJoin;
+import io.tenure.protocol.proto.MemberUpdate;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Member;
+import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.Format;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Works out which configuration a client's request asks for. It is pure, and knows nothing of the health of members. */
+final class ChangePlan {
+    /** Fewer voters than this tolerate no failure. */
+    private static final int SAFE_VOTERS_MIN = 3;
+
+    /** The change can never be made as it was asked for. The message is a sentence for the operator. */
+    static final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final Configuration current;
+    private final MembersRequest request;
+    private final SortedMap<Integer, Member> members = new TreeMap<>();
+
+    private ChangePlan(Configuration current, MembersRequest request) {
+        this.current = current;
+        this.request = request;
+        current.members().forEach(member -> members.put(member.id(), member));
+    }
+
+    /** Whether the request asks for any change. */
+    static boolean isChange(MembersRequest request) {
+        return request.hasJoin() || request.hasUpdate() || request.getAddCount() + request.getRemoveCount() > 0;
+    }
+
+    /** The configuration to append after {@code current}, which is not joint; empty if the change is complete. */
+    static Optional<Configuration> next(Configuration current, MembersRequest request) throws RefusedException {
+        return new ChangePlan(current, request).plan();
+    }
+
+    /** The member that has joined with this data directory. */
+    static Optional<Member> joined(Configuration configuration, MemberJoin join) {
+        return configuration.members().stream()
+                .filter(member -> member.incarnation() == join.getIncarnation())
+                .findAny();
+    }
+
+    private Optional<Configuration> plan() throws RefusedException {
+        boolean changesVoters = request.getAddCount() > 0 || (request.getRemoveCount() > 0 && !request.hasJoin());
+        if (Stream.of(request.hasJoin(), request.hasUpdate(), changesVoters)
+                        .filter(asked -> asked)
+                        .count()
+                > 1) {
+            throw new RefusedException(
+                    "a request can join a node, update one, or add and remove nodes, but only one of these");
+        }
+        for (int id : request.getRemoveList()) {
+            require(current.has(id) || current.hasRemoved(id), notMember(id));
+        }
+        if (request.hasJoin()) {
+            join(request.getJoin());
+        } else if (request.hasUpdate()) {
+            update(request.getUpdate());
+        } else {
+            addAndRemove();
+        }
+        if (List.copyOf(members.values()).equals(current.members())) {
+            return Optional.empty();
+        }
+        for (Member member : members.values()) {
+            requireValid(member);
+        }
+        return Optional.of(current.withMembers(members.values()));
+    }
+
+    private void join(MemberJoin join) throws RefusedException {
+        require(join.getIncarnation() != 0, "a node that joins must name its data directory's incarnation");
+        if (joined(current, join).isPresent()) {
+            return;
+        }
+        int id = join.hasNodeId() ? join.getNodeId() : current.nextId();
+        require(
+                id >= current.nextId(),
+                "node ID " + id + " is not above all earlier IDs, and IDs are never reused. Set nodeId to "
+                        + current.nextId()
+                        + " or higher, or leave it out"
+                        + (current.has(id)
+                                ? ". To take the place of node " + id + ", also pass --replaces " + id
+                                : ""));
+        require(
+                id <= Configuration.NODE_ID_MAX,
+                "node ID " + id + " is above the limit of " + Configuration.NODE_ID_MAX);
+        require(
+                members.size() < Configuration.MEMBERS_MAX,
+                "the cluster has " + members.size() + " members, which is the limit; remove one first");
+        require(
+                join.getFormatAllowed() >= Format.THIRD,
+                "a node that joins must be started without formatMax: " + join.getFormatAllowed());
+        Member learner = new Member(
+                id,
+                Member.Role.LEARNER,
+                join.getPeerAddress(),
+                join.getClientAddress(),
+                join.getRegion(),
+                join.getPriority(),
+                join.getIncarnation(),
+                false);
+        requireOwnAddresses(learner, "; to take its place, pass --replaces ");
+        members.put(id, learner);
+    }
+
+    private void update(MemberUpdate update) throws RefusedException {
+        Member old = current.member(update.getNodeId());
+        require(old != null, notMember(update.getNodeId()));
+        Member updated = new Member(
+                old.id(),
+                old.role(),
+                update.hasPeerAddress() ? update.getPeerAddress() : old.peerAddress(),
+                update.hasClientAddress() ? update.getClientAddress() : old.clientAddress(),
+                update.hasRegion() ? update.getRegion() : old.region(),
+                update.hasPriority() ? update.getPriority() : old.priority(),
+                old.incarnation(),
+                old.holdsReadLease());
+        if (update.hasPeerAddress() || update.hasClientAddress()) {
+            requireOwnAddresses(updated, "; first update or remove node ");
+        }
+        members.put(old.id(), updated);
+    }
+
+    private void addAndRemove() throws RefusedException {
+        for (int id : request.getAddList()) {
+            require(current.has(id), notMember(id) + ". A new node must first be started with \"tenure join\"");
+            require(!request.getRemoveList().contains(id), "node " + id + " cannot be both added and removed");
+            if (!current.isVoter(id)) {
+                requireOwnAddresses(current.member(id), "; use \"kv members replace\" to remove node ");
+                members.put(id, current.member(id).as(Member.Role.INCOMING));
+            }
+        }
+        for (int id : request.getRemoveList()) {
+            members.computeIfPresent(id, (key, member) -> member.votes() ? member.as(Member.Role.OUTGOING) : null);
+        }
+        long voters = members.values().stream().filter(Member::isInNewHalf).count();
+        require(voters > 0, "the last voter cannot be removed; add another first");
+        require(
+                voters >= Math.min(SAFE_VOTERS_MIN, current.voters().size()) || request.getAllowFewVoters(),
+                "this leaves " + (voters == 1 ? "one voter" : "two voters")
+                        + ", and the cluster then stops if any voter fails. To do it anyway, confirm with --yes");
+    }
+
+    /** A node may share its addresses only with a member that it replaces. {@code advice} is followed by that member's ID. */
+    private void requireOwnAddresses(Member member, String advice) throws RefusedException {
+        require(
+                !member.peerAddress().equals(member.clientAddress()),
+                "the peer address and the client address must differ");
+        for (Member other : current.members()) {
+            boolean stays =
+                    other.id() != member.id() && !request.getRemoveList().contains(other.id());
+            for (String address : List.of(member.peerAddress(), member.clientAddress())) {
+                boolean isShared = address.equals(other.peerAddress()) || address.equals(other.clientAddress());
+                require(
+                        !(stays && isShared),
+                        "node " + other.id() + " already has the address " + address + advice + other.id());
+            }
+        }
+    }
+
+    /** Founding members are checked too, because the settings allow more than a {@code MEMBERS} line can hold. */
+    private static void requireValid(Member member) throws RefusedException {
+        for (String address : List.of(member.peerAddress(), member.clientAddress())) {
+            require(
+                    isAddress(address),
+                    "\"" + address + "\" of node " + member.id()
+                            + " is not a valid address; write host:port, with a host that other machines can reach");
+        }
+        require(
+                member.region().isEmpty()
+                        || ConfigurationText.REGION.matcher(member.region()).matches(),
+                "\"" + member.region()
+                        + "\" is not a valid region; use 1 to 64 letters, digits, dots, dashes and underscores");
+        require(
+                member.priority() >= 0 && member.priority() <= ConfigurationText.PRIORITY_MAX,
+                "priority " + member.priority() + " is not in 0.." + ConfigurationText.PRIORITY_MAX);
+    }
+
+    private static boolean isAddress(String text) {
+        try {
+            HostPort address = HostPort.parse(text);
+            boolean isWildcard =
+                    address.host().equals("0.0.0.0") || address.host().equals("::");
+            return ConfigurationText.ADDRESS.matcher(text).matches()
+                    && address.toString().equals(text)
+                    && address.port() > 0
+                    && !isWildcard;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private String notMember(int id) {
+        return "node " + id + (current.hasRemoved(id) ? " has been removed" : " is not a member") + "; the members are "
+                + current.ids();
+    }
+
+    private static void require(boolean condition, String reason) throws RefusedException {
+        if (!condition) {
+            throw new RefusedException(reason);
+        }
+    }
+}

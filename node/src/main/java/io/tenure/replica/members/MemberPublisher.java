@@ -1,0 +1,76 @@
+package io.tenure.replica.members;
+
+import io.tenure.cluster.PeerSender;
+import io.tenure.model.Published;
+import io.tenure.raft.Member;
+import io.tenure.raft.MemberView;
+import io.tenure.stage.Wakeable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes each change of members to the other stages, the peer connections and the node's log. Confined to the Raft agent's thread. */
+public final class MemberPublisher {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberPublisher.class);
+
+    private final Member inSettings;
+    private final Published published;
+    private final PeerSender sender;
+    private final Wakeable logStage;
+    private MemberView last;
+
+    /** {@code inSettings} is this node as its settings describe it. {@code logStage} writes {@code configuration.txt}. */
+    public MemberPublisher(Member inSettings, Published published, PeerSender sender, Wakeable logStage) {
+        this.inSettings = inSettings;
+        this.published = published;
+        this.sender = sender;
+        this.logStage = logStage;
+    }
+
+    /** Publishes the view, and returns whether it is new. */
+    @SuppressWarnings(
+            "ReferenceEquality") // The core makes a new instance for each change, and this runs in every turn.
+    public boolean publish(MemberView view) {
+        if (view == last) {
+            return false;
+        }
+        MemberView before = last;
+        last = view;
+        published.members.set(view);
+        sender.follow(view);
+        logStage.wake();
+        if (view.isRemoved() && (before == null || !before.isRemoved())) {
+            LOGGER.warn(
+                    "node {} has been removed from the cluster. It redirects clients until you stop it",
+                    inSettings.id());
+        } else if (!view.current().isFounding()
+                && (before == null || !before.current().equals(view.current()))) {
+            LOGGER.info(
+                    "the members are {} (entry {})",
+                    view.current(),
+                    view.current().position().index());
+            warnIfSettingsDiffer(view.current().member(inSettings.id()));
+        }
+        return true;
+    }
+
+    private void warnIfSettingsDiffer(Member inLog) {
+        if (inLog == null) {
+            return;
+        }
+        String flags = flag("--peer", inSettings.peerAddress(), inLog.peerAddress())
+                + flag("--client", inSettings.clientAddress(), inLog.clientAddress())
+                + flag("--region", inSettings.region(), inLog.region())
+                + flag("--priority", Integer.toString(inSettings.priority()), Integer.toString(inLog.priority()));
+        if (!flags.isEmpty()) {
+            LOGGER.warn(
+                    "the settings of this node differ from the cluster's member list, which clients and leader placement follow."
+                            + " Change the settings, or run \"kv members update {}{}\"",
+                    inLog.id(),
+                    flags);
+        }
+    }
+
+    private static String flag(String name, String inSettings, String inLog) {
+        return inSettings.equals(inLog) ? "" : " " + name + " " + (inSettings.isEmpty() ? "''" : inSettings);
+    }
+}

@@ -1,0 +1,43 @@
+package io.tenure.storage.format;
+
+import io.tenure.model.SnapshotHeader;
+import io.tenure.raft.Entry;
+import io.tenure.storage.entry.Format;
+
+/**
+ * Where a log was upgraded to each format. Immutable.
+ *
+ * @param secondIndex the index of {@code FORMAT 2}; 0 if there is none
+ * @param thirdIndex the index of {@code FORMAT 3}; 0 if there is none
+ */
+public record FormatUpgrades(long secondIndex, long thirdIndex) {
+    public static final FormatUpgrades NONE = new FormatUpgrades(0, 0);
+
+    /** The upgrades that a snapshot includes. */
+    public static FormatUpgrades of(SnapshotHeader header) {
+        return new FormatUpgrades(header.switchIndex(), header.cluster().upgradeIndex());
+    }
+
+    /** The upgrade that this entry makes; {@link #NONE} for any other entry. */
+    public static FormatUpgrades of(long index, Entry entry) {
+        return switch (Format.upgradeOf(entry)) {
+            case Format.SECOND -> new FormatUpgrades(index, 0);
+            case Format.THIRD -> new FormatUpgrades(0, index);
+            default -> NONE;
+        };
+    }
+
+    /** These upgrades and the others, whose indexes count where both have one. */
+    public FormatUpgrades and(FormatUpgrades others) {
+        return others.equals(NONE)
+                ? this
+                : new FormatUpgrades(
+                        others.secondIndex > 0 ? others.secondIndex : secondIndex,
+                        others.thirdIndex > 0 ? others.thirdIndex : thirdIndex);
+    }
+
+    /** Those that are left once the log is truncated from that index on. */
+    public FormatUpgrades before(long index) {
+        return new FormatUpgrades(secondIndex < index ? secondIndex : 0, thirdIndex < index ? thirdIndex : 0);
+    }
+}
