@@ -61,7 +61,7 @@ profile: lan
 
 # The first delete, condition or transaction upgrades the cluster to storage format 2, and that cannot be undone. With 1 on any member,
 # such requests are refused, so that you can still roll back to a version that reads only format 1 (docs/upgrading.md).
-# formatMax: 2
+# formatMax: 3
 
 # The largest error in the rate of this machine's clock, up to 0.2. The default of 10% covers the 8.33% by which chrony may slew a clock.
 # The usable lease shrinks by about twice this fraction. Each node may have its own value.

@@ -1,7 +1,6 @@
 package io.tenure.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +34,11 @@ class PeerInboxTest {
     }
 
     @Test
-    void knowsPeersOnly() {
-        assertThatThrownBy(() -> offer(1)).hasMessage("node 1 is not a peer");
+    void aNewPeerGetsAQueueAndARemovedOneLosesIt() {
+        offer(1);
+        offer(5);
+        inbox.forget(peer -> peer == 5);
+        assertThat(drained(4)).containsExactly(1);
     }
 
     private List<Integer> drained(int countOfEachMax) {

@@ -59,7 +59,9 @@ final class RejoiningTest {
         assertThat(node.raft().log().lastIndex()).isZero();
 
         node.advanceMillis(1000);
-        assertThat(node.sentTo(0, Message.RequestVote.class)).isEmpty();
+        assertThat(node.sentTo(0, Message.RequestVote.class))
+                .as("asked again, because node 1 may be removed meanwhile")
+                .isNotEmpty();
         assertThat(node.sentTo(1, Message.RequestVote.class))
                 .as("asked until it answers")
                 .isNotEmpty();

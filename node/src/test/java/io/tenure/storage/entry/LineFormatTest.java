@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The text of an entry: any string goes there and back, and there is one text only. */
 final class LineFormatTest {
     private static final String LATER_FORMS = " nor \"DEL <key> <term>\" nor \"EXPIRE <key> <deadline> <term>\""
-            + " nor \"TXN <changes> <term>\" nor \"FORMAT <number> <term>\"";
+            + " nor \"TXN <changes> <term>\" nor \"FORMAT <number> <term>\""
+            + " nor \"MEMBERS <configuration> <term>\" nor \"USER <name> <fields> <term>\"";
 
     private static final int[] TRICKY = {
         0, 1, 9, 10, 13, 31, ' ', '\\', 'e', 's', 'u', 0x7f, 0x80, 0x85, 0x9f, 0xa0, 0xa1, 0x1680, 0x1fff, 0x2000,
@@ -229,7 +230,7 @@ final class LineFormatTest {
                 "SET \\xc3\\xb6 b 1.|column 5: well-formed UTF-8 must not be escaped with \\x",
                 "SET a b UNTIL 0 1.|column 9: UNTIL 0 is not allowed",
                 "TXN DEL a 1.|column 1: a TXN must have more than one change",
-                "FORMAT 3 1.|column 8: this version supports only the upgrade to format 2",
+                "FORMAT 4 1.|column 8: this version supports only the upgrades to formats 2 to 3",
                 "SET a\\ b 1.|column 6: a backslash with nothing after it",
                 "SET a\\e b 1.|column 6: \\e, the empty string, must be the whole field",
                 "SET \\u0061 b 1.|column 5: U+0061 must not be escaped with \\u",

@@ -112,8 +112,7 @@ class PeerLinksTest {
         try (PeerNode one = node(1, peers(2, freePort()), PeerNode.ANY_PORT)) {
             assertThat(one.links.send(2, append(1, 100))).isFalse();
             one.links.flush();
-            assertThatThrownBy(() -> one.links.send(7, append(1, 100)))
-                    .hasMessage("node 7 is not a peer; peers are [2]");
+            assertThat(one.links.send(7, append(1, 100))).as("a node that is not a member").isFalse(); peers are [2]");
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Server and links of one node, whose core is a list. */
 public final class PeerNode implements AutoCloseable {
@@ -57,7 +58,13 @@ public final class PeerNode implements AutoCloseable {
         loop = group.next();
         network = new Network(loop, transport, System::nanoTime, Runnable::run);
         Membership membership = new Membership(
-                self, peers, new KnownPeers(List.of(), changed -> {}, Format.LATEST), List.of(0, 1, 2), "a test");
+                self,
+                peers,
+                new KnownPeers(List.of(), changed -> {}, Format.LATEST),
+                Stream.concat(Stream.of(0, 1, 2), peers.keySet().stream())
+                        .distinct()
+                        .toList(),
+                "a test");
         links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this::onLinkEvent);
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);

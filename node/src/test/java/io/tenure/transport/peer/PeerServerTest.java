@@ -87,7 +87,7 @@ class PeerServerTest {
                         h -> h.addAllMembers(List.of(0, 1, 2, 3, 4)),
                         "node 2 has members [0, 1, 2, 3, 4] in its settings, but node 1 has [0, 1,"
                                 + " 2] in a test. Two different lists could elect two leaders. To recover:"
-                                + " give all nodes the list that the cluster was created with"),
+                                + " give all nodes the list that the cluster was created with, and add nodes with \"tenure join\""),
                 refusal(h -> h.setTargetNodeId(0), "this is node 1, not node 0"));
     }
 
