@@ -14,6 +14,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Parses text into {@link Settings}. It checks types and ranges first, then the rules between settings. */
@@ -32,9 +34,49 @@ final class SettingsParser {
 
     Settings settings() {
         int nodeId = top.whole("nodeId", 0, Configuration.NODE_ID_MAX);
+        return settings(nodeId, () -> members(nodeId), true);
+    }
+
+    OptionalInt namedId() {
+        return top.has("nodeId")
+                ? OptionalInt.of(top.whole("nodeId", 0, Configuration.NODE_ID_MAX))
+                : OptionalInt.empty();
+    }
+
+    /** See {@link NewNodeSettings}. */
+    Settings settingsOfNewNode(int nodeId, NewNodeSettings.Flags flags) {
+        return settings(nodeId, () -> withNewNode(nodeId, flags), false);
+    }
+
+    private List<Member> withNewNode(int nodeId, NewNodeSettings.Flags flags) {
+        List<Member> members = top.has("members") ? listedMembers() : new ArrayList<>();
+        Member listed = members.stream()
+                .filter(each -> each.id() == nodeId)
+                .findAny()
+                .orElse(new Member(nodeId, null, null, null, 0));
+        Member self = new Member(
+                nodeId,
+                flags.peer() == null ? listed.peer() : flags.peer(),
+                flags.client() == null ? listed.client() : flags.client(),
+                flags.region() == null ? listed.region() : flags.region().isEmpty() ? null : flags.region(),
+                flags.priority() == null ? listed.priority() : flags.priority());
+        if (self.peer() == null || self.client() == null) {
+            throw top.refuse(
+                    "members",
+                    top.has("members") ? members.size() + " of them" : "none",
+                    "the addresses of this node are missing",
+                    "--peer HOST:PORT and --client HOST:PORT on the command line, or nodeId and an item with that id");
+        }
+        members.remove(listed);
+        members.add(self);
+        members.sort(Comparator.comparingInt(Member::id));
+        return members;
+    }
+
+    private Settings settings(int nodeId, Supplier<List<Member>> readMembers, boolean listsAll) {
         String clusterId =
                 top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
-        List<Member> members = members(nodeId);
+        List<Member> members = readMembers.get();
         String dataDir = SettingsDataDir.read(top);
         Profile profile = top.choice("profile", Profile.LAN);
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
@@ -60,14 +102,16 @@ final class SettingsParser {
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
                 SettingsPlacement.read(
-                        top.section("placement", SettingsKeys.PLACEMENT), members, timing.electionTimeoutMaxMillis()),
+                        top.section("placement", SettingsKeys.PLACEMENT),
+                        listsAll ? members : List.of(),
+                        timing.electionTimeoutMaxMillis()),
                 SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
                 SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
                 dump(top.section("dump", SettingsKeys.DUMP)),
                 top.choice("logLevel", LogLevel.INFO));
     }
 
-    private List<Member> members(int nodeId) {
+    private List<Member> listedMembers() {
         List<Member> members = new ArrayList<>();
         Map<Integer, String> ids = new HashMap<>();
         Map<HostPort, String> addresses = new HashMap<>();
@@ -83,7 +127,12 @@ final class SettingsParser {
             refuseRepeat(item, "client", member.client(), addresses);
             members.add(member);
         }
-        if (!ids.containsKey(nodeId)) {
+        return members;
+    }
+
+    private List<Member> members(int nodeId) {
+        List<Member> members = listedMembers();
+        if (members.stream().noneMatch(member -> member.id() == nodeId)) {
             String allowed = members.stream()
                     .map(member -> Integer.toString(member.id()))
                     .reduce((a, b) -> a + ", " + b)

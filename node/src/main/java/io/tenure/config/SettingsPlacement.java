@@ -20,7 +20,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
     private static final int SETTLE_MILLIS = 10_000;
     private static final int SETTLE_MILLIS_MAX = 3_600_000;
 
-    /** Reads the group; nobody is known to be well for less than an election timeout. */
+    /** Reads the group; {@code members} is empty if the settings need not list them all. Nobody is known to be well for less than an election timeout. */
     static SettingsPlacement read(SettingsSection section, List<Member> members, int electionTimeoutMaxMillis) {
         String region = section.matching("preferredRegion", false, REGION, REGION_ALLOWED);
         List<String> regions = members.stream()
@@ -28,7 +28,7 @@ public record SettingsPlacement(String preferredRegion, int settleMillis, boolea
                 .filter(each -> each != null)
                 .distinct()
                 .toList();
-        if (region != null && !regions.contains(region)) {
+        if (region != null && !members.isEmpty() && !regions.contains(region)) {
             throw section.refuse(
                     "preferredRegion",
                     region,

@@ -20,7 +20,7 @@ public final class AbsentAddressException extends SettingsException {
     }
 
     /** The complaint of an address that could not be bound, as one of this kind if it is absent. */
-    static SettingsException refine(SettingsException refused, HostPort address) {
+    public static SettingsException refine(SettingsException refused, HostPort address) {
         return isAbsent(address.resolve()) ? new AbsentAddressException(refused) : refused;
     }
 

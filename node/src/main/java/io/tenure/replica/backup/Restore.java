@@ -2,6 +2,7 @@ package io.tenure.replica.backup;
 
 import io.tenure.config.Settings;
 import io.tenure.kv.store.StateMachine;
+import io.tenure.model.ClusterState;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotValues;
 import io.tenure.raft.EntryId;
@@ -24,6 +25,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -40,13 +43,14 @@ public final class Restore {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
     /** What was restored, and the index after which the new log begins. */
-    public record Created(int keys, long baseIndex) {}
+    public record Created(int keys, long baseIndex, Set<String> users) {}
 
     private final Disk disk;
     private final Settings settings;
     private final LogDirectory directory;
     private final Clock clock;
     private final boolean ignoresClock;
+    private boolean keepsUsers = true;
 
     /**
      * Checks the settings and the target directory, and changes nothing.
@@ -78,6 +82,12 @@ public final class Restore {
                             "no formatMax");
         }
         requireEmpty();
+    }
+
+    /** Sets whether the new cluster has the users of the old one, which is the default. */
+    public Restore withUsers(boolean keeps) {
+        keepsUsers = keeps;
+        return this;
     }
 
     /** Refuses the old cluster's ID, which would let its nodes and clients mistake the new cluster for theirs. */
@@ -166,17 +176,28 @@ public final class Restore {
                         .withUpgrades(new FormatUpgrades(state.store().switchIndex(), base.index()))
                         .withInstall(base)
                         .withInstalled());
-        return new Created(state.store().size(), base.index());
+        return new Created(state.store().size(), base.index(), usersOf(state).keySet());
     }
 
-    /** Sessions are dropped. Keys keep their revisions, and keys of format 1 get their first. */
+    private SortedMap<String, String> usersOf(SavedState state) {
+        return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
+    }
+
+    /** Sessions and members are dropped. Keys keep their revisions, and keys of format 1 get their first. */
     private void writeSnapshot(SavedState state, EntryId base) throws IOException {
         StateMachine store = state.store();
         if (store.switchIndex() == 0) {
             store.loadSwitch(base.index());
         }
-        SnapshotHeader header =
-                new SnapshotHeader(base, 0, 0, 0, store.switchIndex(), state.timeMillis(), base.index());
+        SnapshotHeader header = new SnapshotHeader(
+                base,
+                0,
+                0,
+                0,
+                store.switchIndex(),
+                state.timeMillis(),
+                base.index(),
+                new ClusterState(base.index(), null, usersOf(state)));
         try (SnapshotWriter writer = new SnapshotWriter(disk, directory.path(), header);
                 SnapshotValues values = store.snapshot()) {
             while (values.next()) {

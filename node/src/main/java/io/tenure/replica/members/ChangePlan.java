@@ -1,6 +1,5 @@
 package io.tenure.replica.members;
 
-import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.MemberJoin;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
@@ -178,7 +177,7 @@ final class ChangePlan {
     private static void requireValid(Member member) throws RefusedException {
         for (String address : List.of(member.peerAddress(), member.clientAddress())) {
             require(
-                    isAddress(address),
+                    ConfigurationText.isAddress(address),
                     "\"" + address + "\" of node " + member.id()
                             + " is not a valid address; write host:port, with a host that other machines can reach");
         }
@@ -190,20 +189,6 @@ final class ChangePlan {
         require(
                 member.priority() >= 0 && member.priority() <= ConfigurationText.PRIORITY_MAX,
                 "priority " + member.priority() + " is not in 0.." + ConfigurationText.PRIORITY_MAX);
-    }
-
-    private static boolean isAddress(String text) {
-        try {
-            HostPort address = HostPort.parse(text);
-            boolean isWildcard =
-                    address.host().equals("0.0.0.0") || address.host().equals("::");
-            return ConfigurationText.ADDRESS.matcher(text).matches()
-                    && address.toString().equals(text)
-                    && address.port() > 0
-                    && !isWildcard;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
     }
 
     private String notMember(int id) {

@@ -11,6 +11,7 @@ import io.tenure.server.NodeProcess;
 import io.tenure.server.TenureNode;
 import io.tenure.server.demo.DemoCommand;
 import io.tenure.server.demo.DemoException;
+import io.tenure.server.join.JoinException;
 import io.tenure.server.warmup.JitWarmup;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.StateFiles;
@@ -42,6 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Main.Version.class,
         subcommands = {
             DemoCommand.class,
+            JoinCommand.class,
             VerifyCommand.class,
             RejoinCommand.class,
             BeginCommand.class,
@@ -54,7 +56,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "0:The command succeeded.",
             "1:The node refused to start, or the command failed.",
             "2:The node failed while it was running.",
-            "75:The node's address is not available yet. A later start may succeed.",
+            "75:The node's address, or the cluster to join, is not available yet. A later start may succeed.",
             "143:The node was stopped with SIGTERM (130 after Ctrl-C)."
         },
         sortOptions = false)
@@ -75,7 +77,7 @@ final class Main implements Callable<Integer> {
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /** Operators look for these next to restore and verify. */
-    private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "status");
+    private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status");
 
     private final NodeProcess.Starter starter;
 
@@ -166,17 +168,19 @@ final class Main implements Callable<Integer> {
             out.flush();
             return CommandLine.ExitCode.OK;
         }
-        run(settings);
+        run(settings, conf, () -> {});
         return CommandLine.ExitCode.OK;
     }
 
-    private void run(Settings settings) throws InterruptedException, RanException {
+    /** Runs a node until it is stopped. {@code file} is the name of its settings file. */
+    void run(Settings settings, String file, Runnable onStarted) throws InterruptedException, RanException {
         logFrom(settings.logLevel());
-        LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), conf, settings.timingSummary());
+        LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
         JitWarmup warmup = JitWarmup.begin(settings.toParameters());
         NodeProcess node = start(settings);
         warmup.onStarted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
+        onStarted.run();
         Throwable failure = node.awaitStop();
         if (failure != null) {
             throw new RanException(failure);
@@ -216,7 +220,7 @@ final class Main implements Callable<Integer> {
         LOG.info("stopped");
     }
 
-    private static void logFrom(Settings.LogLevel level) {
+    static void logFrom(Settings.LogLevel level) {
         Logger root = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         ((ch.qos.logback.classic.Logger) root).setLevel(Level.toLevel(level.name()));
     }
@@ -242,6 +246,7 @@ final class Main implements Callable<Integer> {
         Throwable failure = ran ? thrown.getCause() : thrown;
         boolean isForUsers = failure instanceof SettingsException
                 || failure instanceof DemoException
+                || failure instanceof JoinException
                 || failure instanceof StorageException
                 || failure instanceof JournalFailure;
         if (!isForUsers) {
@@ -251,7 +256,9 @@ final class Main implements Callable<Integer> {
         if (ran) {
             return FAILED;
         }
-        return failure instanceof AbsentAddressException ? NOT_YET : REFUSED;
+        boolean mayPass =
+                failure instanceof AbsentAddressException || (failure instanceof JoinException join && join.mayPass());
+        return mayPass ? NOT_YET : REFUSED;
     }
 
     private static void print(CommandLine line, String message) {
@@ -261,7 +268,7 @@ final class Main implements Callable<Integer> {
     }
 
     /** Marks a failure that happened after the node had started. */
-    private static final class RanException extends Exception {
+    static final class RanException extends Exception {
         private static final long serialVersionUID = 1;
 
         RanException(Throwable cause) {

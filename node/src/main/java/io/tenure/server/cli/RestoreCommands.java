@@ -1,6 +1,7 @@
 package io.tenure.server.cli;
 
 import io.tenure.command.FileNames;
+import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.BackupHeader;
@@ -22,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -44,8 +46,14 @@ final class RestoreCommands {
                 paramLabel = "FILE",
                 required = true,
                 description =
-                        "The settings of the new node. They need a new clusterId, only this node in members, and an unused dataDir.")
+                        "The settings of the new node. They need a new clusterId, an unused dataDir, and no other node in members.")
         private String conf;
+
+        @Mixin
+        private NewNodeOptions node = new NewNodeOptions();
+
+        @Option(names = "--without-users", description = "Leave out the users of the old cluster.")
+        private boolean dropsUsers;
 
         @Option(
                 names = "--ignore-clock",
@@ -58,19 +66,23 @@ final class RestoreCommands {
 
         @Override
         public final Integer call() {
-            if (conf.isEmpty()) {
-                throw new ParameterException(spec.commandLine(), "--conf FILE is missing");
-            }
-            Settings settings = Settings.load(conf);
+            NewNodeSettings file = node.load(conf);
+            Settings settings = file.as(file.namedId().orElse(0));
             PrintWriter out = spec.commandLine().getOut();
             Restore.Created created = create(
-                    new Restore(disk, settings, Clock.systemUTC(), ignoresClock),
+                    new Restore(disk, settings, Clock.systemUTC(), ignoresClock).withUsers(!dropsUsers),
                     HeapBudget.ofThisJvm().forReplica(1, settings.limits().logWindowBytesMax()),
                     out);
             out.println("Created cluster " + settings.clusterId() + " with " + created.keys() + " keys in "
                     + FileNames.inFull(settings.nodeFolder()) + ". Its revisions continue after " + created.baseIndex()
                     + ".");
-            out.println("Next, start the node with these settings, and restart all clients.");
+            if (!created.users().isEmpty()) {
+                out.println("These users are back as they were, with any tokens that were revoked since: "
+                        + String.join(", ", created.users()));
+            }
+            out.println(
+                    "Next, start the node with these settings, or with \"tenure join\" if they do not list it. Then restart all clients,"
+                            + " and add members (docs/members.md).");
             out.flush();
             return CommandLine.ExitCode.OK;
         }

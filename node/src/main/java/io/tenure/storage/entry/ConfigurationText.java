@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * Each configuration has exactly one text.
  */
 public final class ConfigurationText {
-    /** The characters and the length that an address may have. */
-    public static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
+    private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
 
     public static final Pattern REGION = Pattern.compile("[A-Za-z0-9._][A-Za-z0-9._-]{0,63}");
     public static final int PRIORITY_MAX = 100;
@@ -37,6 +36,21 @@ public final class ConfigurationText {
                     + ")?),priority=(\\d{1,3}),incarnation=([0-9a-f]{1,16}),readLease=(on|off)");
 
     private ConfigurationText() {}
+
+    /** Whether the text is host:port in its usual form, and other machines could connect to it. */
+    public static boolean isAddress(String text) {
+        try {
+            HostPort address = HostPort.parse(text);
+            boolean isWildcard =
+                    address.host().equals("0.0.0.0") || address.host().equals("::");
+            return ADDRESS.matcher(text).matches()
+                    && address.toString().equals(text)
+                    && address.port() > 0
+                    && !isWildcard;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
 
     /** The text without the position, which a log entry has by itself. */
     public static String of(Configuration configuration) {

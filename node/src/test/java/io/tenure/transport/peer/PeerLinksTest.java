@@ -1,7 +1,6 @@
 package io.tenure.transport.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.protocol.HostPort;
@@ -112,7 +111,9 @@ class PeerLinksTest {
         try (PeerNode one = node(1, peers(2, freePort()), PeerNode.ANY_PORT)) {
             assertThat(one.links.send(2, append(1, 100))).isFalse();
             one.links.flush();
-            assertThat(one.links.send(7, append(1, 100))).as("a node that is not a member").isFalse(); peers are [2]");
+            assertThat(one.links.send(7, append(1, 100)))
+                    .as("a node that is not a member")
+                    .isFalse();
         }
     }
 

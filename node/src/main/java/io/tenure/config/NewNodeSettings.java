@@ -1,0 +1,51 @@
+package io.tenure.config;
+
+import io.tenure.protocol.HostPort;
+import io.tenure.raft.Configuration;
+import java.util.OptionalInt;
+
+/**
+ * The settings of a node that joins or is restored. Its file needs neither {@code nodeId} nor {@code members}, because the command line
+ * can describe the node, and the cluster can choose its ID.
+ */
+public final class NewNodeSettings {
+    /**
+     * What the command line says of the node. A component is null if it says nothing, and otherwise overrides the file.
+     *
+     * @param region empty for none
+     */
+    public record Flags(HostPort peer, HostPort client, String region, Integer priority) {}
+
+    private final String file;
+    private final String text;
+    private final Flags flags;
+    private final OptionalInt namedId;
+
+    /**
+     * Reads the file, and validates it.
+     *
+     * @throws SettingsException if it cannot be read or used
+     */
+    public NewNodeSettings(String file, Flags flags) {
+        this.file = file;
+        this.flags = flags;
+        text = SettingsFile.text(file);
+        namedId = new SettingsParser(file, text).namedId();
+        provisional();
+    }
+
+    /** The {@code nodeId} in the file. */
+    public OptionalInt namedId() {
+        return namedId;
+    }
+
+    /** For everything but the ID, while that is unknown. */
+    public Settings provisional() {
+        return as(namedId.orElse(Configuration.NODE_ID_MAX));
+    }
+
+    /** The settings of the node once it has this ID. */
+    public Settings as(int nodeId) {
+        return new SettingsParser(file, text).settingsOfNewNode(nodeId, flags);
+    }
+}

@@ -1,0 +1,237 @@
+package io.tenure.server.join;
+
+import io.tenure.config.NewNodeSettings;
+import io.tenure.config.Settings;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.MemberJoin;
+import io.tenure.protocol.proto.MembersReply;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.PendingJoin;
+import io.tenure.storage.format.StorageException;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a node a member (docs/members.md). Each step is safe to repeat, so the same command continues after a crash. */
+public final class Joiner {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Joiner.class);
+
+    private static final Pattern NODE_FOLDER = Pattern.compile("logs_node_(0|[1-9]\\d{0,3})");
+
+    /** Without {@code --auto}, the command gives up if the node is not registered within this time. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final Duration PAUSE_MIN = Duration.ofMillis(25);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+    /**
+     * What the command line asks for.
+     *
+     * @param cluster client addresses of members; with {@code isAuto}, of all nodes, and the first may found the cluster
+     * @param replaces the members to remove when this node becomes a voter
+     * @param isAuto whether the node waits for ever, becomes a voter, and replaces the member that has its address
+     */
+    public record Options(List<HostPort> cluster, List<Integer> replaces, boolean isAuto) {}
+
+    private final Disk disk;
+    private final NewNodeSettings file;
+    private final Settings provisional;
+    private final Options options;
+    private final PendingJoin pending;
+
+    private String waitingFor = "";
+    private Duration pause = PAUSE_MIN;
+
+    public Joiner(Disk disk, NewNodeSettings file, Options options) {
+        this.disk = disk;
+        this.file = file;
+        this.options = options;
+        provisional = file.provisional();
+        pending = new PendingJoin(disk, provisional.dataDir(), file.namedId());
+    }
+
+    /**
+     * Registers the node as a learner and creates its data directory, unless it has one. Returns the settings to start it with.
+     *
+     * @throws JoinException if the cluster refuses, or is not available
+     * @throws StorageException if the disk fails
+     */
+    public Settings register() throws InterruptedException {
+        try {
+            OptionalInt existing = existingId();
+            if (existing.isPresent()) {
+                pending.end();
+                return file.as(existing.getAsInt());
+            }
+            try (UnjoinedPort port = new UnjoinedPort(provisional, pending.hasBegun());
+                    LeaderCalls calls = new LeaderCalls(provisional.clusterId(), otherAddresses())) {
+                return register(port, calls);
+            }
+        } catch (IOException e) {
+            throw StorageException.unusable(provisional.dataDir(), e);
+        }
+    }
+
+    private OptionalInt existingId() throws IOException {
+        List<Integer> ids = new ArrayList<>();
+        for (String name : disk.exists(provisional.dataDir()) ? disk.list(provisional.dataDir()) : List.<String>of()) {
+            Matcher folder = NODE_FOLDER.matcher(name);
+            if (folder.matches() && PendingJoin.isOfMember(disk, provisional.dataDir() + '/' + name)) {
+                ids.add(Integer.valueOf(folder.group(1)));
+            }
+        }
+        file.namedId().ifPresent(named -> ids.retainAll(List.of(named)));
+        if (ids.size() > 1) {
+            Collections.sort(ids);
+            throw new JoinException(
+                    provisional.dataDir() + " has the data directories of nodes " + ids
+                            + ". Set nodeId, or give this node its own dataDir",
+                    false);
+        }
+        return ids.stream().mapToInt(Integer::intValue).findAny();
+    }
+
+    private List<HostPort> otherAddresses() {
+        List<HostPort> others = options.cluster.stream()
+                .filter(address -> !address.equals(provisional.self().client()))
+                .toList();
+        if (others.isEmpty() && !options.isAuto) {
+            throw new JoinException(
+                    "--cluster names only this node; it needs the client address of a running member", false);
+        }
+        return others;
+    }
+
+    private Settings register(UnjoinedPort port, LeaderCalls calls) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        boolean isFirst = options.isAuto
+                && options.cluster.get(0).equals(provisional.self().client());
+        while (options.isAuto || System.nanoTime() - deadlineNanos < 0) {
+            MembersReply members =
+                    calls.call(MembersRequest.getDefaultInstance()).orElse(null);
+            if (members == null && isFirst && !pending.hasBegun() && calls.allHaveNeverJoined()) {
+                LOGGER.info(
+                        "no other node has ever joined cluster {}, so this node founds it", provisional.clusterId());
+                return file.as(file.namedId().orElse(0));
+            }
+            if (members != null) {
+                port.onClusterFound();
+                members = calls.call(joinRequest(members, pending.begin(new SecureRandom())))
+                        .orElse(null);
+            }
+            if (members != null && members.getDone()) {
+                return createDirectory(members);
+            }
+            await(members, calls);
+        }
+        throw new JoinException(
+                "this node could not join within " + PATIENCE.toSeconds() + " s: " + waitingFor
+                        + ". It is safe to try again",
+                true);
+    }
+
+    private MembersRequest joinRequest(MembersReply members, long incarnation) {
+        io.tenure.raft.Member self = provisional.self().asVoter();
+        MemberJoin.Builder join = MemberJoin.newBuilder()
+                .setIncarnation(incarnation)
+                .setPeerAddress(self.peerAddress())
+                .setClientAddress(self.clientAddress())
+                .setRegion(self.region())
+                .setPriority(self.priority())
+                .setFormatAllowed(provisional.formatMax());
+        file.namedId().ifPresent(join::setNodeId);
+        return MembersRequest.newBuilder()
+                .setBasedOn(members.getConfigurationIndex())
+                .setJoin(join)
+                .addAllRemove(replaced(members, provisional))
+                .build();
+    }
+
+    private Settings createDirectory(MembersReply joined) throws IOException {
+        Settings settings = file.as(joined.getJoinedId());
+        pending.complete(
+                settings.nodeFolder(),
+                new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
+                ConfigurationText.parseWithPosition(joined.getConfiguration()));
+        LOGGER.info(
+                "joined cluster {} as node {}, a learner{}",
+                settings.clusterId(),
+                settings.nodeId(),
+                becomesVoter() ? "" : ". To make it a voter, run \"kv members add " + settings.nodeId() + '"');
+        return settings;
+    }
+
+    /** Only an older member with this address counts. A later one is the replacement of this node. */
+    private List<Integer> replaced(MembersReply members, Settings own) {
+        Stream<Integer> withOwnAddress = members.getMembersList().stream()
+                .filter(member -> options.isAuto
+                        && member.getPeerAddress().equals(own.self().peer().toString()))
+                .map(io.tenure.protocol.proto.Member::getNodeId)
+                .filter(id -> id < own.nodeId());
+        return Stream.concat(options.replaces.stream(), withOwnAddress)
+                .distinct()
+                .toList();
+    }
+
+    /** Whether {@link #promote} has anything to do. */
+    public boolean becomesVoter() {
+        return options.isAuto || !options.replaces.isEmpty();
+    }
+
+    /** Makes the running node a voter, and removes those that it replaces. It returns when that is committed, or was refused. */
+    public void promote(Settings settings) throws InterruptedException {
+        List<HostPort> addresses = Stream.concat(
+                        options.cluster.stream(), Stream.of(settings.self().client()))
+                .toList();
+        try (LeaderCalls calls = new LeaderCalls(settings.clusterId(), addresses)) {
+            MembersReply members = null;
+            while (members == null || !members.getDone()) {
+                members = calls.call(MembersRequest.getDefaultInstance())
+                        .flatMap(list -> calls.call(promotion(list, settings)))
+                        .orElse(null);
+                if (members == null || !members.getDone()) {
+                    await(members, calls);
+                }
+            }
+            LOGGER.info(
+                    "node {} is a voter{}",
+                    settings.nodeId(),
+                    options.replaces.isEmpty() ? "" : ", and has replaced " + options.replaces);
+        } catch (JoinException e) {
+            LOGGER.error("node {} was not made a voter: {}", settings.nodeId(), e.getMessage());
+        }
+    }
+
+    private MembersRequest promotion(MembersReply members, Settings settings) {
+        return MembersRequest.newBuilder()
+                .setBasedOn(members.getConfigurationIndex())
+                .addAdd(settings.nodeId())
+                .addAllRemove(replaced(members, settings))
+                .build();
+    }
+
+    /** Logs what the node waits for when that changes, and pauses. {@code reply} is null if no leader was found. */
+    private void await(MembersReply reply, LeaderCalls calls) throws InterruptedException {
+        String reason = reply == null ? "no leader was found (" + calls.problems() + ")" : reply.getWaitingFor();
+        if (!reason.equals(waitingFor)) {
+            LOGGER.info("waiting: {}", reason);
+            waitingFor = reason;
+            pause = PAUSE_MIN;
+        }
+        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+        pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+    }
+}

@@ -1,0 +1,128 @@
+package io.tenure.server.join;
+
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.MembersReply;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.Outcome;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Sends requests about members to the leader, which it finds through a list of client addresses. Not thread-safe. */
+final class LeaderCalls implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final String clusterId;
+    private final Set<HostPort> addresses;
+
+    /** What went wrong with each address in the last call. */
+    private final Map<HostPort, String> problems = new LinkedHashMap<>();
+
+    private BlockingLink link;
+    private HostPort linked;
+
+    LeaderCalls(String clusterId, List<HostPort> addresses) {
+        this.clusterId = clusterId;
+        this.addresses = new LinkedHashSet<>(addresses);
+    }
+
+    /**
+     * Tries each address once, and the leaders that they name. Empty if none of them leads.
+     *
+     * @throws JoinException if the leader refuses, or a node belongs to another cluster
+     */
+    Optional<MembersReply> call(MembersRequest request) {
+        problems.clear();
+        Deque<HostPort> left = new ArrayDeque<>(addresses);
+        if (linked != null) {
+            left.addFirst(linked);
+        }
+        while (!left.isEmpty()) {
+            HostPort address = left.remove();
+            ClientReply reply = problems.containsKey(address) ? null : ask(address, request);
+            if (reply != null && reply.getOutcome() == Outcome.DONE) {
+                // The addresses on the command line may be those of members that are being replaced.
+                reply.getMembers()
+                        .getMembersList()
+                        .forEach(member -> addresses.add(HostPort.parse(member.getClientAddress())));
+                return Optional.of(reply.getMembers());
+            }
+            if (reply != null && !reply.getLeaderAddress().isEmpty()) {
+                left.addFirst(HostPort.parse(reply.getLeaderAddress()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Null if the node does not respond. */
+    private ClientReply ask(HostPort address, MembersRequest request) {
+        try {
+            connect(address);
+            ClientReply reply = link.call(ClientRequest.newBuilder().setMembers(request));
+            if (reply.getOutcome() == Outcome.INVALID) {
+                boolean isOld = reply.getReason().startsWith("a request needs an operation");
+                throw new JoinException(
+                        isOld
+                                ? "the node at " + address
+                                        + " runs an older release. Upgrade all nodes first (docs/upgrading.md)"
+                                : reply.getReason(),
+                        false);
+            }
+            problems.put(address, reply.getReason());
+            return reply;
+        } catch (IOException e) {
+            close();
+            problems.put(address, String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+
+    private void connect(HostPort address) throws IOException {
+        if (address.equals(linked)) {
+            return;
+        }
+        close();
+        link = new BlockingLink(TIMEOUT);
+        String theirs = link.connect(address).getClusterId();
+        if (!theirs.equals(clusterId)) {
+            throw new JoinException(
+                    "the node at " + address + " belongs to cluster \"" + theirs
+                            + "\", but the settings have clusterId \"" + clusterId + '"',
+                    false);
+        }
+        linked = address;
+    }
+
+    /** Whether each address has said, in the last call, that its node has never found a cluster. */
+    boolean allHaveNeverJoined() {
+        return addresses.stream()
+                .allMatch(address -> problems.getOrDefault(address, "").endsWith(UnjoinedPort.neverJoined(clusterId)));
+    }
+
+    /** Why the last call has found no leader. */
+    String problems() {
+        return problems.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining("; "));
+    }
+
+    @Override
+    public void close() {
+        if (link != null) {
+            link.close();
+        }
+        link = null;
+        linked = null;
+    }
+}

@@ -1,0 +1,81 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.Configuration;
+import io.tenure.raft.MemberView;
+import io.tenure.storage.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A node that is joining a cluster. It syncs the incarnation of its future data directory before it asks to join, so a retry after a
+ * crash gets the same node ID. The file is next to the data directories, because the ID may not be known yet. Not thread-safe.
+ */
+public final class PendingJoin {
+    private static final Pattern TEXT = Pattern.compile("incarnation ([1-9]\\d{0,18})\n");
+
+    private final Disk disk;
+    private final String dataDir;
+    private final ChecksummedFile file;
+
+    /** Reads and writes nothing yet. {@code nodeId} is the one in the settings, which lets several nodes share {@code dataDir}. */
+    public PendingJoin(Disk disk, String dataDir, OptionalInt nodeId) {
+        this.disk = disk;
+        this.dataDir = dataDir;
+        file = new ChecksummedFile(
+                disk, dataDir, nodeId.isPresent() ? "joining_node_" + nodeId.getAsInt() + ".txt" : "joining.txt");
+    }
+
+    /** Whether a node has been started from that directory, or it was prepared for one. */
+    public static boolean isOfMember(Disk disk, String folder) throws IOException {
+        LogDirectory directory = new LogDirectory(disk, folder);
+        return disk.exists(folder)
+                && (directory.isUsed()
+                        || directory.hasUnfinishedRestore()
+                        || disk.list(folder).stream().anyMatch(MetadataFiles.NAMES::contains));
+    }
+
+    /** Whether an earlier attempt may have registered this node. */
+    public boolean hasBegun() throws IOException {
+        return disk.exists(file.path());
+    }
+
+    /** Returns the incarnation of an earlier attempt, or a new one once it is durable. */
+    public long begin(RandomGenerator random) throws IOException {
+        Matcher earlier = TEXT.matcher(hasBegun() ? Objects.requireNonNullElse(file.read(), "") : "");
+        if (earlier.matches()) {
+            return Long.parseUnsignedLong(earlier.group(1));
+        }
+        long incarnation = random.nextLong(1, Long.MAX_VALUE);
+        disk.createFolder(dataDir);
+        file.write("incarnation " + incarnation + '\n');
+        disk.forceFolder(Disk.parent(dataDir));
+        return incarnation;
+    }
+
+    /** Creates the data directory of a member of {@code configuration}. The metadata is written last, so this can be repeated. */
+    public void complete(String folder, DirectoryIdentity identity, Configuration configuration) throws IOException {
+        LogDirectory directory = new LogDirectory(disk, folder);
+        directory.create();
+        Closeable lock = disk.lock(folder);
+        try (lock) {
+            ConfigurationFile.read(disk, folder).write(MemberView.of(configuration));
+            new MembersFile(disk, folder, identity.nodeId()).learn(configuration.founders());
+            directory.createFiles();
+            directory.forceNames();
+            directory.forceDataName();
+            long incarnation = configuration.member(identity.nodeId()).incarnation();
+            new MetadataFiles(disk, folder).write(Metadata.first(identity, incarnation));
+        }
+        end();
+    }
+
+    /** Deletes the file, if it is there. A later join with an empty directory must not be taken for this node. */
+    public void end() throws IOException {
+        file.delete();
+    }
+}
