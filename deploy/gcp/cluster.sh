@@ -7,6 +7,8 @@ me="deploy/gcp/cluster.sh"
 . "$here/../ssh/common.sh"
 # shellcheck source=deploy/gcp/options.sh
 . "$here/options.sh"
+# shellcheck source=deploy/gcp/members.sh
+. "$here/members.sh"
 
 usage() {
   cat << 'END'
@@ -18,6 +20,10 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
   start    starts the nodes
   stop     stops the nodes; the machines and disks remain, and are still billed
   delete   deletes everything that make created, including all data; asks for confirmation, and is safe to repeat
+These commands change the members of a running cluster, and are safe to repeat. A new node needs an ID above all earlier ones.
+  add-node ID...        creates machines in the locations of --zones or --regions, and adds their nodes to the cluster
+  remove-node ID...     removes members, and deletes their machines and disks; asks for confirmation
+  replace-node OLD NEW  does both in one step, by default in the zone of the old machine, which may be lost
 
   --name NAME          the prefix of all resource names; each cluster in a project needs its own (default: tenure)
   --project ID         the project (default: the one that gcloud is configured with)
@@ -46,14 +52,14 @@ END
 
 command="${1:-}"
 case "$command" in
-  make | deploy | upgrade | check | start | stop | delete) shift ;;
+  make | deploy | upgrade | check | start | stop | delete | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be make, deploy, upgrade, check, start, stop or delete, not '$command'"
+    fail "the command must be make, deploy, upgrade, check, start, stop, delete, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 read_options "$@"
@@ -63,6 +69,7 @@ case "$command" in
   *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
 esac
 [ "$command" = upgrade ] || ! was_given --without || fail "--without is only for upgrade"
+[[ "$command" != *-node ]] || take_new_zones
 state="${state:-tenure-gcp}"
 check_path --state "$state"
 if [ -e "$state" ] && [ ! -d "$state" ]; then fail "$state is not a directory"; fi
@@ -112,6 +119,10 @@ find_all() {
   firewalls="$(list firewall-rules name 'network.basename()')"
   routers="$(list routers name 'network.basename()' 'region.basename()' 'nats[0].name')"
   disks="$(list disks name labels.tenure 'zone.basename()')"
+  find_instances
+}
+
+find_instances() {
   instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
 }
 
@@ -131,7 +142,7 @@ field() { # LINES NAME NUMBER
 make() {
   check_machine_type
   find_project
-  check_zones
+  check_zones "${zone_list[@]}"
   if [ "$dry_run" = no ]; then
     mkdir -p "$state"
     chmod 700 "$state"
@@ -144,25 +155,23 @@ make() {
   fi
   if [ "$dry_run" = no ]; then printf '%s:%s\n' "$user" "$(cat "$state/id.pub")" > "$state/ssh-keys"; fi
   find_all
-  local i region
+  local i
   has "$networks" "$name" || gc compute networks create "$name" --subnet-mode=custom
-  for ((i = 0; i < ${#region_list[@]}; i++)); do
-    region="${region_list[i]}"
-    make_region "$region" "$i"
-  done
+  make_regions
   open_ports
   # The range of Identity-Aware Proxy, which asks for a Google account before it lets ssh through.
   has "$firewalls" "$name-ssh" || gc compute firewall-rules create "$name-ssh" "--network=$name" --direction=INGRESS \
     --action=ALLOW --rules=tcp:22 --source-ranges=35.235.240.0/20 "--target-tags=$name"
-  for ((i = 0; i < ${#zone_list[@]}; i++)); do make_machine "$i" "${zone_list[i]}"; done
+  for ((i = 0; i < ${#zone_list[@]}; i++)); do make_machine "${id_list[i]}" "${zone_list[i]}"; done
   write_inventory
 }
 
 # A custom network refuses all incoming traffic that no rule allows. This rule admits only machines that have the cluster's tag.
 open_ports() {
-  local port rules=""
+  local port rules="" sorted
+  sorted="$(printf '%s\n' "${id_list[@]}" | in_order)"
   for port in $(ports_of 0 "$base_port" "$redis" "$http"); do
-    rules="$rules${rules:+,}tcp:$port-$((port + ${#zone_list[@]} - 1))"
+    rules="$rules${rules:+,}tcp:$((port + ${sorted%% *}))-$((port + ${sorted##* }))"
   done
   if has "$firewalls" "$name-cluster"; then
     gc compute firewall-rules update "$name-cluster" "--allow=$rules"
@@ -173,9 +182,9 @@ open_ports() {
 }
 
 # Before anything is created: not every zone offers every machine type, and few offer Arm.
-check_zones() {
+check_zones() { # ZONE...
   local zone memory_mib
-  for zone in "${zone_list[@]}"; do
+  for zone in "$@"; do
     memory_mib="$(gc compute machine-types describe "$machine_type" "--zone=$zone" '--format=value(memoryMb)')" \
       || fail "gcloud did not find machine type $machine_type in $zone; choose --zones from:" \
         "gcloud compute machine-types list --filter=name=$machine_type"
@@ -185,6 +194,11 @@ check_zones() {
       fail "machine type $machine_type has $memory_mib MiB of memory; a node and its operating system need at least 1024 MiB"
     fi
   done
+}
+
+make_regions() {
+  local i
+  for ((i = 0; i < ${#region_list[@]}; i++)); do make_region "${region_list[i]}" "$i"; done
 }
 
 make_region() { # REGION NUMBER
@@ -224,44 +238,49 @@ make_machine() { # ID ZONE
 }
 
 write_inventory() {
-  local i own address directory
+  local i own address
+  find_instances
   if [ "$dry_run" = yes ]; then
-    instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
     say "# writes $state/inventory and $state/ssh_config"
     return 0
   fi
-  instances="$(list instances name labels.tenure 'zone.basename()' status 'networkInterfaces[0].networkIP')"
-  directory="$(cd "$state" && pwd)"
   {
     printf '# Written by %s make: id region address ssh-destination. See deploy/ssh/common.sh.\n' "$me"
     for ((i = 0; i < ${#zone_list[@]}; i++)); do
-      own="$name-$i"
+      own="$name-${id_list[i]}"
       address="$(field "$instances" "$own" 5)"
       [ -n "$address" ] || fail "$own has no address"
-      printf '%s %s %s %s\n' "$i" "${zone_list[i]%-*}" "$address" "$own"
+      printf '%s %s %s %s\n' "${id_list[i]}" "${zone_list[i]%-*}" "$address" "$own"
     done
   } > "$state/inventory.new"
   mv "$state/inventory.new" "$state/inventory"
-  {
-    printf '# Written by %s make.\n' "$me"
-    for ((i = 0; i < ${#zone_list[@]}; i++)); do
-      printf 'Host %s\n  ProxyCommand gcloud compute start-iap-tunnel %s 22 --listen-on-stdin --project=%s --zone=%s --verbosity=error\n' \
-        "$name-$i" "$name-$i" "$project" "${zone_list[i]}"
-    done
-    printf 'Host *\n  User %s\n  IdentityFile "%s"\n  IdentitiesOnly yes\n' "$user" "$directory/id"
-    printf '  UserKnownHostsFile "%s"\n  StrictHostKeyChecking accept-new\n' "$directory/known_hosts"
-  } > "$state/ssh_config"
+  write_ssh_config
   cat "$state/inventory"
   if [ "$state" = tenure-gcp ]; then say "next: $me deploy"; else say "next: $(quoted "$me" deploy --state "$state")"; fi
 }
 
+write_ssh_config() {
+  local i directory
+  directory="$(cd "$state" && pwd)"
+  {
+    printf '# Written by %s make.\n' "$me"
+    for ((i = 0; i < ${#zone_list[@]}; i++)); do
+      printf 'Host %s\n  ProxyCommand gcloud compute start-iap-tunnel %s 22 --listen-on-stdin --project=%s --zone=%s --verbosity=error\n' \
+        "$name-${id_list[i]}" "$name-${id_list[i]}" "$project" "${zone_list[i]}"
+    done
+    printf 'Host *\n  User %s\n  IdentityFile "%s"\n  IdentitiesOnly yes\n' "$user" "$directory/id"
+    printf '  UserKnownHostsFile "%s"\n  StrictHostKeyChecking accept-new\n' "$directory/known_hosts"
+  } > "$state/ssh_config"
+}
+
 # ---------------------------------------------------------------------------------------------- deploy, check, start, stop
 
-ready() { # waits until each machine has mounted its disk and installed a JDK
+ready() { # IDS: waits until each of these machines has mounted its disk and installed a JDK
   local i answer code deadline=$((SECONDS + wait_seconds)) said="$state/ssh.err"
   # shellcheck disable=SC2016 # the remote shell expands this variable, which tests set
   local ask='cat "$TENURE_PREFIX/run/tenure/state"'
   for ((i = 0; i < ${#ids[@]}; i++)); do
+    has_id "$1" "${ids[i]}" || continue
     if [ "$dry_run" = yes ]; then
       on_host "$i" sh -c "$ask"
       continue
@@ -290,7 +309,7 @@ change_ports() {
   [ "$dry_run" = yes ] || remember "$state/cluster"
 }
 
-over_ssh() { # COMMAND
+over_ssh() { # COMMAND [ARGUMENT...]
   if [ ! -f "$state/inventory" ]; then
     [ "$dry_run" = yes ] || fail "there is no $state/inventory; run $me make first"
     # A dry run needs example addresses to show the commands.
@@ -298,10 +317,10 @@ over_ssh() { # COMMAND
     trap 'rm -rf "$state"' EXIT
     local i
     for ((i = 0; i < ${#zone_list[@]}; i++)); do
-      printf '%s %s 10.70.%s.2 %s\n' "$i" "${zone_list[i]%-*}" "$i" "$name-$i" >> "$state/inventory"
+      printf '%s %s 10.70.%s.2 %s\n' "${id_list[i]}" "${zone_list[i]%-*}" "$i" "$name-${id_list[i]}" >> "$state/inventory"
     done
   fi
-  local option arguments=("$1" --inventory "$state/inventory" --base-port "$base_port" --cluster-id "$name" ${without[@]+"${without[@]}"})
+  local option arguments=("$@" --inventory "$state/inventory" --base-port "$base_port" --cluster-id "$name" ${without[@]+"${without[@]}"})
   # An upgrade keeps the nodes' settings, so it gets these options only to refuse them.
   for option in profile settings jvm; do
     if [ -n "${!option}" ] && { [ "$1" != upgrade ] || was_given "--$option"; }; then arguments+=("--$option" "${!option}"); fi
@@ -311,11 +330,11 @@ over_ssh() { # COMMAND
   done
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
-  if [ "$1" = deploy ]; then
-    if was_given --redis || was_given --http; then change_ports; fi
+  if was_given --redis || was_given --http; then change_ports; fi
+  if [ "$1" = deploy ] || [ -n "$adding" ]; then
     read_inventory "$state/inventory"
     set_up_ssh "$state/inventory" ""
-    ready
+    ready "${adding:-${ids[*]}}"
   fi
   "$here/../ssh/cluster.sh" "${arguments[@]}"
 }
@@ -384,9 +403,9 @@ $name-ssh,$name"
   done
   for ((i = 0; i < ${#zone_list[@]}; i++)); do
     instances="$instances${instances:+
-}$name-$i,$name,${zone_list[i]}"
+}$name-${id_list[i]},$name,${zone_list[i]}"
     disks="$disks${disks:+
-}$name-$i-data,$name,${zone_list[i]}"
+}$name-${id_list[i]}-data,$name,${zone_list[i]}"
   done
 }
 
@@ -396,7 +415,7 @@ forget_state() {
     return 0
   fi
   [ -d "$state" ] || return 0
-  rm -f "$state"/{cluster,inventory,inventory.new,ssh_config,ssh-keys,ssh.err,id,id.pub,known_hosts,known_hosts.old}
+  rm -f "$state"/{cluster,cluster.new,inventory,inventory.new,ssh_config,ssh-keys,ssh.err,id,id.pub,known_hosts,known_hosts.old}
   rmdir "$state" 2> /dev/null || true # the directory stays if it has other files
 }
 
@@ -406,5 +425,6 @@ fi
 case "$command" in
   make) make ;;
   delete) delete ;;
+  *-node) change_machines ;;
   *) over_ssh "$command" ;;
 esac

@@ -18,6 +18,12 @@ wait_seconds=600
 redis=no
 http=no
 without=()
+change=()
+new_zones=()
+# The IDs of the machines, the lowest ID that was never used, and the regions that have a subnet.
+machine_ids=""
+next_machine_id=0
+subnet_regions=""
 yes=no
 
 read_options() { # ARGUMENT...
@@ -67,11 +73,16 @@ read_options() { # ARGUMENT...
         exit 0
         ;;
       *)
-        usage >&2
-        fail "unknown argument: $1"
+        if [[ "$command" != *-node || "$1" = -* ]]; then
+          usage >&2
+          fail "unknown argument: $1"
+        fi
+        change+=("$1")
+        shift
         ;;
     esac
   done
+  [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 }
 
 matches() { printf '%s\n' "$1" | LC_ALL=C grep -Eqx "$2"; } # VALUE REGEX; of one line only
@@ -115,7 +126,7 @@ image_family() {
   esac
 }
 
-# One machine in each zone, in this order: node 0 is in the first.
+# One machine in each zone, in this order. Their IDs count from 0, unless the members have changed.
 set_zones() {
   case "$regions" in
     gcp3) list="us-east1,europe-west1,asia-northeast1" ;;
@@ -126,9 +137,12 @@ set_zones() {
   if [ -n "$zones" ]; then list="$zones"; fi
   IFS=, read -r -a places <<< "$list"
   [ "${#places[@]}" -gt 0 ] || fail "--regions or --zones must name at least one location"
-  [ "${#places[@]}" -le 9 ] || fail "${#places[@]} machines were requested, but the limit is 9"
+  [ "${#places[@]}" -le 9 ] || [ -n "$machine_ids" ] || fail "${#places[@]} machines were requested, but the limit is 9"
+  local recalled_ids
+  IFS=, read -r -a recalled_ids <<< "$machine_ids"
+  IFS=, read -r -a region_list <<< "$subnet_regions"
+  id_list=()
   zone_list=()
-  region_list=()
   for place in "${places[@]}"; do
     if [ -n "$zones" ]; then
       matches "$place" '[a-z]+-[a-z]+[0-9]+-[a-z]' || fail "'$place' is not a zone such as us-east1-b"
@@ -136,19 +150,38 @@ set_zones() {
       matches "$place" '[a-z]+-[a-z]+[0-9]+' || fail "'$place' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5"
       place="$place-b" # each of the regions above has a zone b
     fi
-    zone_list+=("$place")
-    case " ${region_list[*]-} " in *" ${place%-*} "*) ;; *) region_list+=("${place%-*}") ;; esac
+    add_to_lists "${recalled_ids[${#id_list[@]}]:-${#id_list[@]}}" "$place"
   done
+  [ -n "$machine_ids" ] || next_machine_id="${#id_list[@]}"
+}
+
+# A region keeps its position in the list, which determines the addresses of its subnet.
+add_to_lists() { # ID ZONE
+  id_list+=("$1")
+  zone_list+=("$2")
+  case " ${region_list[*]-} " in *" ${2%-*} "*) ;; *) region_list+=("${2%-*}") ;; esac
+}
+
+# For the commands that add nodes, --zones and --regions describe only the new machines.
+take_new_zones() {
+  was_given --zones || was_given --regions || return 0
+  [ -n "$adding" ] || fail "--zones and --regions are not options of $command"
+  new_zones=("${zone_list[@]}")
+  given="${given// --zones/}"
+  given="${given// --regions/}"
 }
 
 # The options of `make` are saved for the other commands.
-remembered="name project zones user base_port profile jvm machine_type disk_type disk_size redis http"
+remembered="name project zones user base_port profile jvm machine_type disk_type disk_size redis http machine_ids next_machine_id subnet_regions"
 changeable=" profile jvm machine_type disk_type disk_size redis http " # a new value applies to what is created or started later
 
 remember() { # FILE
   local key
   zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
-  for key in $remembered; do printf '%s %s\n' "$key" "${!key}"; done > "$1"
+  machine_ids="$(IFS=, && printf '%s' "${id_list[*]}")"
+  subnet_regions="$(IFS=, && printf '%s' "${region_list[*]}")"
+  for key in $remembered; do printf '%s %s\n' "$key" "${!key}"; done > "$1.new"
+  mv "$1.new" "$1"
 }
 
 recall() { # FILE: an option of the command line must not contradict it
@@ -157,16 +190,17 @@ recall() { # FILE: an option of the command line must not contradict it
   while read -r key value; do
     case " $remembered " in *" $key "*) ;; *) fail "$1: '$key' is unknown" ;; esac
     option="--$(printf '%s' "$key" | tr _ -)"
-    if was_given "$option" && [ "${!key}" != "$value" ] && [[ "$changeable" != *" $key "* ]]; then
+    if [ "$key" != zones ] && was_given "$option" && [ "${!key}" != "$value" ] && [[ "$changeable" != *" $key "* ]]; then
       fail "$option is $value in $1, not ${!key}; for another cluster, choose another directory with --state"
     fi
     if [ "$key" = zones ]; then file_zones="$value"; fi
     if ! was_given "$option" && [ "$key" != zones ]; then printf -v "$key" '%s' "$value"; fi
   done < "$1"
-  if was_given --regions; then
+  if was_given --regions || was_given --zones; then
     set_zones
     zones="$(IFS=, && printf '%s' "${zone_list[*]}")"
-    [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones; choose another directory with --state"
+    [ "$zones" = "$file_zones" ] || fail "the machines of $1 are in $file_zones, not in $zones. To change them, use add-node," \
+      "remove-node or replace-node. For another cluster, choose another directory with --state"
   fi
   zones="$file_zones"
 }

@@ -1,24 +1,15 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The procedures that change a running cluster. up.sh and deploy/ssh/cluster.sh share them. It runs on bash 3.2 and later.
 #
-# The script that sources this file provides $wait_seconds and these functions:
+# The script that sources this file provides $wait_seconds, $yes and these functions:
 #   await_leader        waits until all nodes have caught up and sets $leader, or prints the status table and returns 1
 #   await_vote ID       waits until that node is not rejoining, or returns 1
 #   restart_node ID     installs the current version for that node, and starts or restarts it
-
-# Prints the IDs of the first list that are not in the second.
-ids_except() { # IDS IDS
-  local id rest=""
-  for id in $1; do
-    has_id "$2" "$id" || rest="$rest${rest:+ }$id"
-  done
-  printf '%s' "$rest"
-}
-
-has_id() { # IDS ID
-  case " $1 " in *" $2 "*) return 0 ;; esac
-  return 1
-}
+#   run_kv ARGUMENT...  runs kv against the cluster
+#   recorded_members    prints the output of members_of_folder for all data directories
+#   join_node ID MORE   installs a new node and starts it with "join" and the further arguments MORE
+#   resume_node ID      starts that node, unless it is running
+#   delete_node ID      stops that node and deletes its files
 
 # Starts the stopped nodes, and then restarts the running ones one at a time. The leader is last, so that leadership moves only once.
 rolling_restart() { # STOPPED_IDS RUNNING_IDS
@@ -44,4 +35,84 @@ stop_rolling_restart() { # REASON IDS_LEFT
   fail "$1.${2:+ These nodes were not restarted: $2.}
 A node is restarted only while all members respond, have caught up and follow one leader.
 To recover, repair or stop the unhealthy node, or allow more time with --wait. Then run this command again; it starts stopped nodes first."
+}
+
+# ---------------------------------------------------------------------------------------------- members
+
+adding=""
+removing=""
+
+# Sets $adding and $removing. The user names every ID, so that a repeated command cannot add or remove a second node.
+read_change() { # COMMAND ID...
+  local id
+  for id in "${@:2}"; do number "a node ID" "$id" 0 9999; done
+  case "$1:$#" in
+    add-node:1 | remove-node:1) fail "$1 needs the ID of at least one node, as in: $1 3" ;;
+    add-node:*) adding="$(printf '%s\n' "${@:2}" | in_order)" ;; # each new ID must be above the earlier ones
+    remove-node:*) removing="$(printf '%s\n' "${@:2}" | in_order)" ;;
+    replace-node:3)
+      [ "$2" != "$3" ] || fail "the new node needs a new ID, because IDs are never reused"
+      removing="$2"
+      adding="$3"
+      ;;
+    *) fail "$1 needs the ID of the old node and that of the new one, as in: $1 1 3" ;;
+  esac
+}
+
+confirm_removal() { # VOTERS_AFTERWARDS WHAT_IS_DELETED
+  local answer=""
+  if [ -z "$removing" ] || [ "$yes" = yes ] || [ "${dry_run:-no}" = yes ]; then return 0; fi
+  say "This removes these nodes from the cluster for good, and deletes $2: $removing"
+  [ "$(count_of "$1")" -gt 2 ] || say "With fewer than three members left, the cluster is unavailable whenever one of them is down."
+  printf 'Type "yes" to continue: '
+  read -r answer || true
+  [ "$answer" = yes ] || fail "nothing was changed"
+}
+
+refuse_used_id() { # ID NEXT_ID
+  [ "$1" -ge "$2" ] || fail "a new node cannot have the ID $1, because IDs only rise and are never reused; choose $2 or higher"
+}
+
+# Sets $members and $voters as the leader has them, and $next_id.
+ask_for_members() {
+  local listing
+  listing="$(run_kv members)" || fail "the cluster did not list its members, so nothing was changed. It must be running and have a leader." \
+    "If it runs an older version, run upgrade first."
+  members="$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<< "$listing" | in_order)"
+  voters="$(awk '$1 ~ /^[0-9]+$/ && $2 != "LEARNER" && $2 != "INCOMING" { print $1 }' <<< "$listing" | in_order)"
+  next_id="$(recorded_members | next_id_in)"
+  [ "$next_id" -gt "${members##* }" ] || next_id=$((${members##* } + 1))
+}
+
+check_change() {
+  local id
+  for id in $(ids_except "$adding" "$members"); do refuse_used_id "$id" "$next_id"; done
+  [ -n "$adding$(ids_except "$voters" "$removing")" ] || fail "the cluster must keep at least one voter"
+  if [ -z "$adding" ] || [ -z "$removing" ]; then return 0; fi
+  [ "$removing" -lt "$next_id" ] || fail "node $removing is not a member, so it cannot be replaced; the members are $members"
+  if has_id "$voters" "$adding" && has_id "$voters" "$removing"; then
+    fail "node $adding is already a voter, so it cannot replace node $removing; choose the ID $next_id or higher, or use remove-node"
+  fi
+}
+
+# Each step first looks at what is left to do. A node is deleted only after its removal has been committed.
+change_members() { # call ask_for_members first
+  local id replaces="" former=""
+  check_change
+  confirm_removal "$(ids_except "$voters" "$removing $adding") $adding" "their data"
+  # The first change needs a response from every member but the one that is replaced, so the new node names that one.
+  if [ -n "$adding" ] && has_id "$members" "$removing"; then replaces=" --replaces $removing"; fi
+  for id in $adding; do
+    if has_id "$members" "$id"; then resume_node "$id"; else join_node "$id" "$replaces"; fi
+  done
+  for id in $removing; do
+    if [ "$id" -lt "$next_id" ]; then former="$former $id"; else say "node $id has never been a member"; fi
+  done
+  # shellcheck disable=SC2086 # one word per ID
+  case "${adding:+add}:${former:+remove}" in
+    add:) run_kv members add $adding ;;
+    :remove) run_kv members remove $former --yes ;;
+    add:remove) run_kv members replace $former $adding --yes ;;
+  esac || fail "the change is not complete. To finish it, run this command again.${adding:+ To give it up, run remove-node $adding.}"
+  for id in $removing; do delete_node "$id"; done
 }

@@ -45,6 +45,14 @@ launch_node() { # DIR ID COMMAND...
   nohup sh -c 'echo $$ > "$0" && exec "$@"' "$1/node_$2.pid" "${@:3}" < /dev/null > "$1/node_$2.out" 2>&1 &
 }
 
+# Prints the arguments that make a new node join its cluster. They stay, because a node that has joined ignores them.
+join_arguments() { read_small_file "$1/node$2.join" || true; } # DIR ID
+
+# A joining node opens its client port before the cluster has accepted it.
+is_joining() { # DIR ID DATA_DIR [as_root]
+  [ -f "$1/node$2.join" ] && ! ${4:-} test -e "$3/logs_node_$2/members.txt"
+}
+
 is_alive() { kill -0 "$1" 2> /dev/null; } # PID: of a child of this script
 
 # Stops a node with SIGTERM, and with SIGKILL if it does not exit in time. Does nothing if the node is not running.
@@ -173,10 +181,47 @@ await_status() { # DEADLINE CHECK KV_COMMAND...: the deadline is a value of $SEC
 
 # ---------------------------------------------------------------------------------------------- members
 
-# Prints the members that a node's data directory records, as three tab-separated fields: "noted" or "seen", the IDs, and the file.
-# Older versions record only the peers that they have seen. Nothing is printed for a node that has no commit or has lost its state.
+# Prints the IDs of the first list that are not in the second.
+ids_except() { # IDS IDS
+  local id rest=""
+  for id in $1; do
+    has_id "$2" "$id" || rest="$rest${rest:+ }$id"
+  done
+  printf '%s' "$rest"
+}
+
+has_id() { # IDS ID
+  case " $1 " in *" ${2:-none} "*) return 0 ;; esac
+  return 1
+}
+
+count_of() { # IDS
+  local words
+  read -r -a words <<< "$1"
+  printf '%s' "${#words[@]}"
+}
+
+# Prints the members that a node's data directory records, as three tab-separated fields: the kind of record, the IDs, and the file.
+#   changed TERM INDEX NEXT_ID LEARNER...   the newest change of members that the node knows
+#   noted                                   the founding members
+#   seen                                    the peers that an older version has seen
+# Nothing is printed for a node that has no commit or has lost its state.
 members_of_folder() { # DIR/logs_node_ID [as_root]
   local text
+  text="$(read_small_file "$1/configuration.txt" "${2:-}" | awk '
+    $1 == "members" {
+      for (i = 4; i <= NF; i++) {
+        split($i, part, /[=,]/)
+        if (part[1] == "next") next_id = part[2]
+        if (part[1] == "id") ids = ids " " part[2]
+        if (part[1] == "id" && part[4] == "learner") learners = learners " " part[2]
+      }
+      if (ids != "") print "changed " $3 " " $2 " " next_id learners "\t" substr(ids, 2)
+    }' || true)"
+  if [ -n "$text" ]; then
+    printf '%s\t%s\n' "$text" "$1/configuration.txt"
+    return 0
+  fi
   text="$(read_small_file "$1/members.txt" "${2:-}" | sed -n 1p || true)"
   case "$text" in
     'members '[0-9]*)
@@ -211,7 +256,7 @@ choose_runner() { # auto|systemd|nohup: prints the runner for this host
   fi
 }
 
-members_on_host() { # DIR ID RUNNER: called by deploy/ssh/cluster.sh
+members_on_host() { # DIR ID RUNNER
   local runner
   runner="$(read_small_file "$1/node$2.runner" || choose_runner "$3")"
   if [ "$runner" = systemd ]; then
@@ -223,13 +268,28 @@ members_on_host() { # DIR ID RUNNER: called by deploy/ssh/cluster.sh
 
 in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # reads one ID per line, and prints them on one line
 
-# Prints the IDs of the members. Standard input has the output of members_of_folder.
-members_in() { cut -f 2 | tr ' ' '\n' | in_order; }
+# These functions read the output of members_of_folder. A node that was down has an older record than the others.
+newest_change_in() { sed -n '/^changed /p' | sort -k 2,2n -k 3,3n | tail -n 1; }
+next_id_in() { newest_change_in | awk '{ next_id = $4 } END { print next_id + 0 }'; }
+members_in() {
+  local records newest
+  records="$(cat)"
+  newest="$(newest_change_in <<< "$records")"
+  cut -f 2 <<< "${newest:-$records}" | tr ' ' '\n' | in_order
+}
 
 # Refuses a member list that differs from the one in the data. Standard input has the output of members_of_folder.
 # Otherwise, the nodes with data and the empty nodes could each elect a leader.
 check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the recorded members and COUNT for their number
-  local kind ids file noted=no seen="" files=""
+  local kind ids file noted=no seen="" files="" records learners
+  records="$(cat)"
+  IFS="$(printf '\t')" read -r kind ids file <<< "$(newest_change_in <<< "$records")"
+  if [ -n "$kind" ]; then
+    read -r _ _ _ _ learners <<< "$kind"
+    # A learner that someone has started by hand need not be listed.
+    [ "$(ids_except "$ids" "$(ids_except "$learners" "$1")")" = "$1" ] || refuse_members "$@" "$ids" "$file"
+    return 0
+  fi
   while IFS="$(printf '\t')" read -r kind ids file; do
     case "$kind" in
       noted)
@@ -241,18 +301,18 @@ check_members() { # IDS SOURCE ADVICE: in the advice, LIST stands for the record
         files="$files${files:+, }$file"
         ;;
     esac
-  done
+  done <<< "$records"
   if [ "$noted" = yes ] || [ -z "$seen" ]; then return 0; fi
   ids="$(printf '%s\n' $seen | in_order)"
   [ "$ids" = "$1" ] || refuse_members "$@" "$ids" "$files"
 }
 
 refuse_members() { # IDS SOURCE ADVICE OLD_IDS FILES
-  local advice="${3//LIST/$4}" count
-  count="$(printf '%s\n' "$4" | wc -w)"
-  advice="${advice//COUNT/$((count))}"
+  local advice="${3//LIST/$4}"
+  advice="${advice//COUNT/$(count_of "$4")}"
   fail "the members differ from those that the existing data belongs to. No node was started.
   $2: $1
   $5: $4
-The members of a cluster cannot be changed, but their addresses can. To recover, use $advice."
+To recover, use $advice.
+To change the members, use the commands add-node, remove-node and replace-node while the cluster is running (see --help)."
 }

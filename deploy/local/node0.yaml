@@ -9,7 +9,7 @@ nodeId: 0
 # The name of the cluster. The node refuses peers and clients of another cluster.
 clusterId: local
 
-# All members of the cluster. Use the same list on every node; you cannot add or remove members later.
+# All members of the cluster. Use the same list on every node. To change them later, use `tenure join` and `kv members`.
 # Other nodes connect to `peer`, and clients connect to `client`, so both addresses must be reachable for them.
 # A member may also have a `region`, such as us-east1, and a `priority` from 0 (the default) to 100.
 # Leadership returns to the healthy member with the highest priority.

@@ -51,3 +51,27 @@ upgrade() {
   rolling_restart "$stopped" "$(ids_except "${ids[*]}" "$stopped")"
   say "$table"
 }
+
+run_kv() { "${kv[@]}" --cluster "$cluster" "$@"; }
+
+join_node() { # ID MORE_ARGUMENTS
+  say "join --cluster $(addresses_of "$(ids_except "${ids[*]}" "$adding")")$2" > "$data/node$1.join"
+  restart_node "$1"
+}
+
+resume_node() { is_node "$(pid_of "$1")" "$1" || restart_node "$1"; } # ID
+
+delete_node() { # ID
+  end_node "$(pid_of "$1")" "$1"
+  rm -rf "$data/logs_node_$1" "$data/joining_node_$1.txt" "$data/node_$1".{pid,out} "$data/node$1.join"
+  if is_generated "$data/node$1.yaml"; then rm "$data/node$1.yaml"; fi
+  say "node $1 is stopped, and its data is deleted"
+}
+
+change_nodes() {
+  local id
+  for id in "${ids[@]}"; do say "$id 127.0.0.1"; done | check_ports "$base" yes yes
+  [ "$(count_of "$(ids_except "${ids[*]}" "$removing")")" -le 9 ] || fail "a local cluster can have at most 9 nodes"
+  ask_for_members
+  change_members
+}

@@ -10,23 +10,29 @@ me="up.sh"
 . "$here/changes.sh"
 # shellcheck source=deploy/local/running.sh
 . "$here/running.sh"
+# shellcheck source=deploy/local/settings.sh
+. "$here/settings.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
 usage() {
   cat << 'END'
 usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--wait SECONDS] [--detach]
-       up.sh upgrade [--data DIR] [--wait SECONDS]
+       up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
-  upgrade         restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
+  upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
+  add-node ID...        starts new nodes and makes them voters; a new ID must be above all earlier ones
+  remove-node ID...     removes members, stops them and deletes their data; asks for confirmation
+  replace-node OLD NEW  does both in one step
 
-  --nodes N       the number of nodes, from 1 to 9 (default: 3)
+  --nodes N       the number of nodes, from 1 to 9 (default: 3, or as many as the commands above have left)
   --data DIR      the cluster's data directory (default: ./assignment)
   --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
                   uses P+260+N for Redis, P+270+N for Redis Cluster and P+280+N for HTTP
   --profile NAME  the timing profile (default: lan)
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
+  --yes           do not ask for confirmation
 The script builds the jars first if one is missing or older than its sources. The heaps of all nodes together use up to a quarter
 of the machine's memory (deploy/jvm.options). TENURE_JAVA_OPTS or JAVA_OPTS adds JVM options; for example, -Xmx1g gives each node 1 GiB.
 END
@@ -38,10 +44,12 @@ base=7000
 profile=lan
 wait_seconds=300
 detach=no
+yes=no
+change=()
 
 command=start
 case "${1:-}" in
-  upgrade)
+  upgrade | add-node | remove-node | replace-node)
     command="$1"
     shift
     ;;
@@ -61,8 +69,8 @@ while [ $# -gt 0 ]; do
       esac
       shift 2
       ;;
-    --detach)
-      detach=yes
+    --detach | --yes)
+      printf -v "${1#--}" yes
       shift
       ;;
     -h | --help)
@@ -70,11 +78,16 @@ while [ $# -gt 0 ]; do
       exit 0
       ;;
     *)
-      usage >&2
-      fail "unknown argument: $1"
+      if [[ "$command" != *-node || "$1" = -* ]]; then
+        usage >&2
+        fail "unknown argument: $1"
+      fi
+      change+=("$1")
+      shift
       ;;
   esac
 done
+[[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 for option in nodes base wait_seconds; do # leading zeros are allowed
   if [[ "${!option}" =~ ^0+([0-9]+)$ ]]; then printf -v "$option" %s "${BASH_REMATCH[1]}"; fi
 done
@@ -109,18 +122,31 @@ recorded_members() {
   done
 }
 
+# Prints the members, without those that someone has added by hand and that keep their data elsewhere.
+local_members() {
+  local id
+  for id in $(recorded_members | members_in); do
+    if [ -e "$data/logs_node_$id" ] || [ "$has_changed" = no ]; then say "$id"; fi
+  done | in_order
+}
+
+has_changed=no
+[ -z "$(recorded_members | newest_change_in)" ] || has_changed=yes
 ids=()
-if [ "$command" = start ]; then
-  for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
-  recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
-else
-  ! was_given --nodes || fail "--nodes is not an option of $command"
+if [ "$command" != start ]; then
+  ! was_given --nodes || fail "--nodes is not an option of $command; the commands add-node and remove-node change the size"
   read_running_options
   claim_cluster
-  read -r -a ids <<< "$(recorded_members | members_in)"
-  [ "${#ids[@]}" -gt 0 ] || fail "the nodes in $data have not formed a cluster yet"
-  nodes="${#ids[@]}"
+  [ -n "$(local_members)" ] || fail "the nodes in $data have not formed a cluster yet"
+  read -r -a ids <<< "$(local_members) $(ids_except "$adding" "$(local_members)")"
+elif [ "$has_changed" = yes ] && { ! was_given --nodes || [ "$nodes" -eq "$(count_of "$(local_members)")" ]; }; then
+  read -r -a ids <<< "$(local_members)"
+  [ "${#ids[@]}" -gt 0 ] || fail "no member of the cluster has its data in $data"
+else
+  for ((id = 0; id < nodes; id++)); do ids+=("$id"); done
+  recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
 fi
+nodes="${#ids[@]}"
 
 # ---------------------------------------------------------------------------------------------- tools
 
@@ -179,48 +205,18 @@ $(printf '%s\n' "$said" | sed 's/^/  java: /')"
 fi
 kv=("$java" "${kv_jvm[@]}" -jar "$kv_jar")
 
-# ---------------------------------------------------------------------------------------------- settings
+# ---------------------------------------------------------------------------------------------- addresses
 
 mkdir -p "$data"
-members=""
-cluster=""
-for id in "${ids[@]}"; do
-  members="$members  - {id: $id, peer: \"127.0.0.1:$(peer_port "$id" "$base")\", client: \"127.0.0.1:$(client_port "$id" "$base")\"}
-"
-  cluster="$cluster${cluster:+,}127.0.0.1:$(client_port "$id" "$base")"
-done
+addresses_of() { # IDS: in the form that kv --cluster accepts
+  local id list=""
+  for id in $1; do list="$list${list:+,}127.0.0.1:$(client_port "$id" "$base")"; done
+  printf '%s' "$list"
+}
+cluster="$(addresses_of "${ids[*]}")"
 
 conf_folder="$data"
-if [ "$nodes $base $profile $data" = "3 7000 lan assignment" ]; then conf_folder="$here"; fi
-
-conf() { # ID
-  quoted="$(printf '%s' "$data" | sed 's/[\\"]/\\&/g')"
-  cat << END
-# Written by deploy/local/up.sh, which overwrites it at each start. To keep your own changes, delete this line.
-nodeId: $1
-clusterId: local
-members:
-${members}dataDir: "$quoted"
-profile: $profile
-redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
-http: {port: $(http_port "$1" "$base"), optional: true}
-END
-}
-
-# A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit is lost.
-write_conf() { # ID
-  local file="$data/node$1.yaml" new count=1
-  [ "$conf_folder" != "$here" ] || return 0
-  new="$(conf "$1")"
-  if [ -e "$file" ]; then
-    case "$(read_small_file "$file")" in '# Written by deploy/local/up.sh'*) ;; *) return 0 ;; esac
-    if [ "$(read_small_file "$file" | tail -n +2)" = "$(printf '%s\n' "$new" | tail -n +2)" ]; then return 0; fi
-    while [ -e "$file.old-$count" ]; do count=$((count + 1)); done
-    mv "$file" "$file.old-$count"
-    say "$file differed from the settings for this start; the old file is now $file.old-$count"
-  fi
-  printf '%s\n' "$new" > "$file"
-}
+if [ "${ids[*]} $base $profile $data" = "0 1 2 7000 lan assignment" ]; then conf_folder="$here"; fi
 
 # ---------------------------------------------------------------------------------------------- nodes
 
@@ -243,7 +239,8 @@ install_jar() {
 
 pids=() # of the nodes that this script has launched, by ID
 launch() { # ID
-  launch_node "$data" "$1" "$java" "${node_jvm[@]}" -jar "$data/node.jar" --conf "$conf_folder/node$1.yaml"
+  # shellcheck disable=SC2046 # one word per argument
+  launch_node "$data" "$1" "$java" "${node_jvm[@]}" -jar "$data/node.jar" $(join_arguments "$data" "$1") --conf "$conf_folder/node$1.yaml"
   pids[$1]="$!"
 }
 
@@ -261,7 +258,7 @@ $(last_lines "$id")"
 }
 
 await_port() { # ID DEADLINE
-  until taken "$(client_port "$1" "$base")"; do
+  until ! is_joining "$data" "$1" "$data" && taken "$(client_port "$1" "$base")"; do
     check_alive "$1"
     [ "$SECONDS" -lt "$2" ] || return 1
     sleep 0.1
@@ -270,7 +267,7 @@ await_port() { # ID DEADLINE
 
 if [ "$command" != start ]; then
   install_jar
-  upgrade
+  if [ "$command" = upgrade ]; then upgrade; else change_nodes; fi
   exit 0
 fi
 

@@ -6,6 +6,8 @@ root="$(cd "$here/../.." && pwd)"
 me="deploy/ssh/cluster.sh"
 # shellcheck source=deploy/ssh/common.sh
 . "$here/common.sh"
+# shellcheck source=deploy/ssh/members.sh
+. "$here/members.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
@@ -20,6 +22,11 @@ usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
   start    starts all nodes
   stop     stops all nodes
   remove   stops the nodes and deletes their files on the hosts, including all data; asks for confirmation
+These commands change the members of a running cluster, and are safe to repeat. A new node needs a line in the inventory, an ID
+above all earlier ones, and the options of the last deploy. Delete the line of a removed node afterwards.
+  add-node ID...        installs new nodes, waits until they have caught up, and makes them voters
+  remove-node ID...     removes members, stops them and deletes their data; asks for confirmation
+  replace-node OLD NEW  does both in one step; the old host may be lost
 
   --inventory FILE   one line per node: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
   --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
@@ -43,15 +50,16 @@ END
 }
 
 command="${1:-}"
+change=()
 case "$command" in
-  deploy | upgrade | check | start | stop | remove) shift ;;
+  deploy | upgrade | check | start | stop | remove | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be deploy, upgrade, check, start, stop or remove, not '$command'"
+    fail "the command must be deploy, upgrade, check, start, stop, remove, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 
@@ -109,11 +117,16 @@ while [ $# -gt 0 ]; do
       exit 0
       ;;
     *)
-      usage >&2
-      fail "unknown argument: $1"
+      if [[ "$command" != *-node || "$1" = -* ]]; then
+        usage >&2
+        fail "unknown argument: $1"
+      fi
+      change+=("$1")
+      shift
       ;;
   esac
 done
+[[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
 
 [ -n "$inventory" ] || fail "--inventory FILE is missing"
 number --base-port "$base_port" 1024 55000
@@ -166,28 +179,29 @@ on_node() { # INDEX ARGUMENTS...: runs node.sh on that host
 
 host() { printf 'node %s (%s, %s)' "${ids[$1]}" "${regions[$1]}" "${destinations[$1]}"; } # INDEX
 
-on_any_node() { # ARGUMENTS...: runs node.sh on the first reachable host
+on_any_node() { # ARGUMENTS...: runs node.sh on the first reachable host that has it
   local id code
   for id in $nodes; do
     code=0
     on_node "$(index_of "$id")" "$@" || code=$?
-    [ "$code" -eq 255 ] || return "$code" # ssh exits with 255 if it cannot connect
+    # ssh exits with 255 if it cannot connect, and bash with 127 if the script is missing.
+    [ "$code" -eq 255 ] || [ "$code" -eq 127 ] || return "$code"
   done
-  fail "none of the hosts is reachable with ssh"
+  fail "none of the hosts is reachable with ssh and has a node in the directory $dir"
 }
 
 refuse_unreachable() { # INDEX
   local advice=""
-  [ "$command" != upgrade ] || advice=". If the host is lost, add --without ${ids[$1]}"
+  [ "$command" != upgrade ] || advice=". If the host is lost, use replace-node, or add --without ${ids[$1]}"
   fail "$(host "$1") is unreachable; no node was changed$advice"
 }
 
 # Runs before anything is copied, so it sends the script to each host's bash on standard input.
-check_inventory() {
-  local id i lines="" look seen code
-  for id in $nodes; do
+recorded_members() {
+  local id i look seen code
+  for id in $(ids_except "$nodes" "$adding $removing"); do
     i="$(index_of "$id")"
-    look="$(quoted members_on_host "$dir" "${ids[i]}" "$runner")"
+    look="$(quoted members_on_host "$dir" "$id" "$runner")"
     ssh_to "$i"
     if [ "$dry_run" = yes ]; then
       say "(cat deploy/local/common.sh; echo $(quoted "$look")) | $(quoted "${ssh_words[@]}" "bash -s")"
@@ -195,11 +209,19 @@ check_inventory() {
     fi
     code=0
     seen="$( (cat "$root/deploy/local/common.sh" && printf '%s\n' "$look") | "${ssh_words[@]}" "bash -s")" || code=$?
-    [ "$code" -eq 0 ] || [ "$command" = start ] || refuse_unreachable "$i"
-    lines="$lines$(printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }')
-"
+    case "$command" in deploy | upgrade) [ "$code" -eq 0 ] || refuse_unreachable "$i" ;; esac
+    printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }'
   done
-  check_members "$(printf '%s\n' "${ids[@]}" | in_order)" "$inventory" "an inventory with the members LIST, at any addresses" <<< "$lines"
+}
+
+check_inventory() {
+  local records
+  records="$(recorded_members)" || exit 1
+  if [ "$dry_run" = yes ]; then
+    say "$records" # the commands
+  else
+    check_members "$(printf '%s\n' "${ids[@]}" | in_order)" "$inventory" "an inventory with the members LIST, at any addresses" <<< "$records"
+  fi
 }
 
 # Nodes of one host share its memory.
@@ -304,6 +326,10 @@ on_all() { # COMMAND: runs it with node.sh on every host, even if one fails
   [ -z "$failed" ] || fail "$1 failed on: $failed"
 }
 
+remove_from_host() { # INDEX
+  on_host "$1" bash -c "if [ -f '$dir/node.sh' ]; then bash '$dir/node.sh' remove ${ids[$1]}; fi"
+}
+
 remove() {
   local i failed="" answer=""
   if [ "$yes" = no ] && [ "$dry_run" = no ]; then
@@ -313,8 +339,7 @@ remove() {
     [ "$answer" = yes ] || fail "nothing was removed"
   fi
   for ((i = 0; i < ${#ids[@]}; i++)); do
-    on_host "$i" bash -c "if [ -f '$dir/node.sh' ]; then bash '$dir/node.sh' remove ${ids[i]}; fi" \
-      || failed="$failed${failed:+, }$(host "$i")"
+    remove_from_host "$i" || failed="$failed${failed:+, }$(host "$i")"
   done
   [ -z "$failed" ] || fail "remove failed on: $failed"
 }
@@ -329,4 +354,5 @@ case "$command" in
     ;;
   stop) on_all stop ;;
   remove) remove ;;
+  *-node) change_nodes ;;
 esac

@@ -109,9 +109,10 @@ read_inventory() { # FILE
   [ "${#ids[@]}" -le 31 ] || fail "$1 names ${#ids[@]} hosts; a cluster has at most 31 members"
 }
 
-cluster_addresses() { # BASE_PORT: in the form that kv --cluster accepts
+cluster_addresses() { # BASE_PORT [EXCEPT_IDS]: in the form that kv --cluster accepts
   local i list=""
   for ((i = 0; i < ${#ids[@]}; i++)); do
+    ! has_id "${2:-}" "${ids[i]}" || continue
     list="$list${list:+,}${addresses[i]}:$(client_port "${ids[i]}" "$1")"
   done
   printf '%s' "$list"

@@ -24,6 +24,7 @@ usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and uni
        node.sh status CLUSTER SECONDS         waits for all nodes and a leader, and prints the status table
        node.sh healthy CLUSTER SECONDS        also waits until every node has caught up, and prints no table
        node.sh leader CLUSTER SECONDS IDS     does the same for all nodes but IDS, and prints the leader's ID and the status table
+       node.sh kv CLUSTER ARGUMENT...         runs kv
 With systemd, which needs root or passwordless sudo, the node is the unit tenure@ID and uses /opt/tenure, /etc/tenure and /var/lib/tenure.
 Otherwise, it is started with nohup, and all its files are in the directory of this script.
 END
@@ -117,7 +118,7 @@ install_node() { # ID RUNNER
     find_java_for_unit
   fi
   {
-    cat "$here/node$1.settings"
+    settings_to_install "$1" "$runner"
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
   "$java" -jar "$here/node.jar.new" --conf "$here/node$1.yaml.new" --check > /dev/null
@@ -127,12 +128,26 @@ install_node() { # ID RUNNER
     jvm="$jvm --sun-misc-unsafe-memory-access=allow"
   fi
   printf 'TENURE_JVM=%s\nPATH=%s:/usr/bin:/bin\n' "$jvm" "$(dirname "$java")" > "$here/node$1.env"
+  if [ -f "$here/node$1.join" ]; then printf 'TENURE_ARGUMENTS=%s\n' "$(join_arguments "$here" "$1")" >> "$here/node$1.env"; fi
   # A running JVM keeps the file that it has open; it would not survive a change of its contents.
   mv -f "$here/node.jar.new" "$here/node.jar"
   mv -f "$here/kv.jar.new" "$here/kv.jar"
   mv -f "$here/node$1.yaml.new" "$here/node$1.yaml"
   if [ "$runner" = systemd ]; then install_unit "$1"; fi
   printf '%s\n' "$runner" > "$here/node$1.runner"
+}
+
+# A founding node that was down during the first change of members starts only with the founding list, so it keeps the list that it has.
+settings_to_install() { # ID RUNNER
+  local founders listed
+  founders="$(members_on_host "$here" "$1" "$2" | awk -F '\t' '$1 == "noted" { print $2 }')"
+  listed="$(sed -n 's/^  - {id: \([0-9]*\),.*/\1/p' "$here/node$1.settings" | in_order)"
+  if [ -z "$founders" ] || [ "$founders" = "$listed" ] || [ ! -f "$here/node$1.yaml" ]; then
+    cat "$here/node$1.settings"
+  else
+    sed -e '/^members:$/d' -e '/^  - {id: /d' "$here/node$1.settings"
+    grep -e '^members:$' -e '^  - {id: ' "$here/node$1.yaml"
+  fi
 }
 
 # With systemd, all clusters use the same paths. One would replace the other, and removing it would delete the data of both.
@@ -169,7 +184,7 @@ install_unit() { # ID
 }
 
 start_node() { # ID
-  local has_not_exited=(is_running "$1")
+  local has_not_exited=(is_running "$1") storage=("$var" as_root)
   is_running "$1" && {
     signal_node "$1" CONT # it may have been paused
     say "node $1 is already running"
@@ -184,35 +199,37 @@ start_node() { # ID
   else
     find_java
     read -r -a jvm <<< "$(sed -n 's/^TENURE_JVM=//p' "$here/node$1.env")"
-    launch_node "$here" "$1" "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" --conf "$here/node$1.yaml"
+    # shellcheck disable=SC2046 # one word per argument
+    launch_node "$here" "$1" "$java" ${jvm[@]+"${jvm[@]}"} -jar "$here/node.jar" $(join_arguments "$here" "$1") --conf "$here/node$1.yaml"
     has_not_exited=(is_alive "$!")
+    storage=("$here/data")
   fi
   address="$(client_address "$1" "$here/node$1.yaml")"
   deadline=$((SECONDS + start_seconds_max))
-  until (exec 3<> "/dev/tcp/${address%:*}/${address##*:}") 2> /dev/null; do
+  until ! is_joining "$here" "$1" "${storage[@]}" && (exec 3<> "/dev/tcp/${address%:*}/${address##*:}") 2> /dev/null; do
     "${has_not_exited[@]}" || {
       last_lines "$1" >&2
       fail "node $1 exited during startup on $(hostname)"
     }
-    [ "$SECONDS" -lt "$deadline" ] || fail "node $1 does not listen on $address, $start_seconds_max s after its start"
+    [ "$SECONDS" -lt "$deadline" ] || {
+      last_lines "$1" >&2
+      fail "node $1 does not listen on $address, $start_seconds_max s after its start"
+    }
     sleep 0.1
   done
   say "node $1 started ($(runner_of "$1"))"
 }
 
 stop_node() { # ID
-  is_running "$1" || {
-    say "node $1 was not running"
-    rm -f "$here/node_$1.pid"
-    return 0
-  }
+  local result=stopped
+  is_running "$1" || result="was not running"
   if [ "$(runner_of "$1")" = systemd ]; then
-    as_root systemctl disable --now "tenure@$1"
+    as_root systemctl disable --now "tenure@$1" # also if it is not running, because systemd may be about to restart it
   else
     end_node "$(pid_of "$1")" "$1"
     rm -f "$here/node_$1.pid"
   fi
-  say "node $1 stopped"
+  say "node $1 $result"
 }
 
 signal_node() { # ID SIGNAL
@@ -237,14 +254,14 @@ remove_node() { # ID
   else
     stop_node "$1"
     if [ "$(runner_of "$1")" = systemd ]; then
-      as_root rm -rf "${var:?}/logs_node_$1" "$etc/node$1.yaml" "$etc/node$1.env"
+      as_root rm -rf "${var:?}/logs_node_$1" "$var/joining_node_$1.txt" "$etc/node$1.yaml" "$etc/node$1.env"
       if [ -z "$(find "$etc" -name '*.yaml')" ]; then
         as_root rm -rf "$opt" "$etc" "$unit"
         as_root systemctl daemon-reload
       fi
     fi
   fi
-  rm -rf "$here/data/logs_node_$1" "$here/node_$1".* "$here/node$1".*
+  rm -rf "$here/data/logs_node_$1" "$here/data/joining_node_$1.txt" "$here/node_$1".* "$here/node$1".*
   # The shared files, including this script, are removed with the last node.
   for other in "$here"/node*.runner; do
     if [ -e "$other" ]; then return 0; fi
@@ -287,6 +304,10 @@ rejoined() { # ID SECONDS
 
 case "${1:-}:$#" in
   status:3 | healthy:3 | rejoined:3) "$@" ;;
+  kv:[3-9] | kv:[1-9][0-9])
+    find_kv "$2"
+    exec "${kv[@]}" "${@:3}"
+    ;;
   leader:4)
     healthy "${@:2}"
     printf '%s\n' "$leader" "$table"

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,12 @@ final class ClusterChangesTest {
             await_leader() { leader="${leaders[checks++]}"; [ "$leader" != - ] && echo healthy; }
             await_vote() { await_rejoined "logs_node_$1" 0; }
             restart_node() { echo "restart $1"; }
+            yes=yes kv_exit_code=0
+            run_kv() { if [ $# -eq 1 ]; then cat listing; else echo "kv $*"; return $kv_exit_code; fi; }
+            recorded_members() { for directory in logs_node_*; do members_of_folder "$directory"; done; }
+            join_node() { echo "join $1$2"; }
+            resume_node() { echo "resume $1"; }
+            delete_node() { echo "delete $1"; }
             """;
 
     @TempDir
@@ -75,6 +83,78 @@ final class ClusterChangesTest {
     void portsThatCannotBeUsedAreRefused(String nodes, String listeners, String message) throws Exception {
         Shell checked = run("echo '%s' | check_ports 55000 %s".formatted(nodes.replace(';', '\n'), listeners));
         assertThat(checked).isEqualTo(message.isEmpty() ? new Shell(0, "") : new Shell(1, "test: " + message + "\n"));
+    }
+
+    /** The members are those that an earlier, interrupted run of the command may have left. */
+    @ParameterizedTest
+    @CsvSource({
+        "add-node 7 5, 0 2 3, join 5;join 7;kv members add 5 7",
+        "add-node 7 5, 0 2 3 5:LEARNER, resume 5;join 7;kv members add 5 7",
+        "add-node 5, 0 2 3 5, resume 5;kv members add 5",
+        "replace-node 2 5, 0 2 3, join 5 --replaces 2;kv members replace 2 5 --yes;delete 2",
+        "replace-node 2 5, 0 2:OUTGOING 3 5:INCOMING, resume 5;kv members replace 2 5 --yes;delete 2",
+        "replace-node 2 5, 0 3 5, resume 5;kv members replace 2 5 --yes;delete 2",
+        "remove-node 2 3, 0 2 3, kv members remove 2 3 --yes;delete 2;delete 3",
+        "remove-node 2, 0 3, kv members remove 2 --yes;delete 2",
+        "remove-node 5, 0 2 3, node 5 has never been a member;delete 5",
+    })
+    void aChangeContinuesWhereItWasInterrupted(String command, String members, String steps) throws Exception {
+        assertThat(change("", command, members)).isEqualTo(new Shell(0, steps.replace(';', '\n') + "\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', add-node 4, because IDs only rise and are never reused; choose 5 or higher",
+        "'', add-node, add-node needs the ID of at least one node",
+        "'', add-node host3, 'a node ID must be a number from 0 to 9999, not'",
+        "'', replace-node 2, needs the ID of the old node and that of the new one",
+        "'', replace-node 2 2, the new node needs a new ID",
+        "'', replace-node 2 3, node 3 is already a voter",
+        "'', replace-node 7 8, node 7 is not a member",
+        "'', remove-node 0 2 3, must keep at least one voter",
+        "yes=no, remove-node 3, With fewer than three members left",
+        "kv_exit_code=3, replace-node 2 5, 'run this command again. To give it up, run remove-node 5.'",
+    })
+    void noDataIsDeletedIfAChangeIsRefusedOrIncomplete(String variables, String command, String message)
+            throws Exception {
+        Shell refused = change(variables, command, "0 2 3");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output()).contains(message).doesNotContain("delete ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0 2 3, 0", "0 2 3 4, 0", "0 1 2, 1", "0 2, 1", "0 2 3 5, 1"})
+    void theNewestRecordDecidesWhoTheMembersAre(String listed, int exitCode) throws Exception {
+        Files.writeString(
+                Files.createDirectory(scratch.resolve("logs_node_1")).resolve("members.txt"), "members 0 1 2\n");
+        writeConfiguration(0, "12 2", "0 1 2 3:learner");
+        writeConfiguration(2, "11 10", "0 2 3 4:learner");
+        writeConfiguration(3, "9 10", "0 1:outgoing 2 3:incoming");
+        Shell checked = run("recorded_members | check_members '%s' list LIST".formatted(listed));
+        assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
+        assertThat(checked.output().contains("use the commands add-node, remove-node"))
+                .isEqualTo(exitCode == 1);
+    }
+
+    private Shell change(String variables, String command, String members) throws Exception {
+        writeConfiguration(0, "9 1", "0 2 3");
+        Files.writeString(scratch.resolve("listing"), "NODE ROLE\n" + rows(members, "VOTER", "%s %s h:1 h:2\n"));
+        return run("%s\nread_change %s; ask_for_members; change_members".formatted(variables, command));
+    }
+
+    private void writeConfiguration(int node, String indexAndTerm, String members) throws Exception {
+        Files.writeString(
+                Files.createDirectory(scratch.resolve("logs_node_" + node)).resolve("configuration.txt"),
+                "members %s uid=1 founders=0,1,2 next=5%s\n"
+                        .formatted(indexAndTerm, rows(members, "voter", " id=%s,role=%s,peer=h:1")));
+    }
+
+    /** Formats members that are written as {@code id} or {@code id:role}. */
+    private static String rows(String members, String defaultRole, String format) {
+        return Stream.of(members.split(" "))
+                .map(member -> (member + ":" + defaultRole).split(":", -1))
+                .map(parts -> String.format(format, parts[0], parts[1]))
+                .collect(Collectors.joining());
     }
 
     private Shell run(String script) throws Exception {

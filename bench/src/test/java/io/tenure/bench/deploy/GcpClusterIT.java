@@ -29,6 +29,7 @@ final class GcpClusterIT {
     void start() throws Exception {
         assumeTrue(LoopbackHost.isPossible(), "no sshd on this machine; install openssh-server");
         hosts = new LoopbackHosts(scratch);
+        hosts.add();
         provideMachines(hosts);
         Files.writeString(scratch.resolve("project"), "p-12345\n");
         environment = Map.of(
@@ -77,17 +78,34 @@ final class GcpClusterIT {
         assertThat(run(lines.get(1))).contains("2 asia-northeast1 127.0.0.1 tenure-2");
         String table = run(lines.get(2) + " --jvm '-Xmx128m -XX:TieredStopAtLevel=1'");
         assertThat(table).contains("node 2 started (systemd)", "LEADER").doesNotContain("UNREACHABLE");
-        assertThat(run("deploy/gcp/cluster.sh upgrade"))
-                .contains("node 0 stopped", "node 1 stopped", "node 2 stopped", "LEADER");
         machinesAreAsTheyShouldBe();
         assertThat(run(lines.get(3))).contains("LEADER").doesNotContain("UNREACHABLE");
         assertThat(hosts.good("ssh -F tenure-gcp/ssh_config tenure-1 'echo in $TENURE_PREFIX'", environment))
                 .endsWith("in " + hosts.all().get(1).root() + "\n");
+        replaceALostMachineAndUpgrade();
         assertThat(run("deploy/gcp/cluster.sh stop")).contains("node 0 stopped", "node 2 stopped");
         assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
         assertThat(run("echo yes | " + lines.get(4))).contains("  disks      tenure-2-data");
         assertThat(scratch.resolve("things")).isEmptyFile();
         assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
+    }
+
+    private void replaceALostMachineAndUpgrade() throws Exception {
+        hosts.good("ssh -F tenure-gcp/ssh_config tenure-1 bash tenure/node.sh stop 1", environment);
+        hosts.all().get(1).close();
+        assertThat(run("deploy/gcp/cluster.sh replace-node 1 3 --yes --jvm -Xmx128m"))
+                .contains("node 3 started (systemd)", "is unreachable, so its files remain")
+                .containsPattern("\n3 +VOTER .* europe-west1 ");
+        assertThat(scratch.resolve("things"))
+                .content()
+                .contains("instances europe-west1-b tenure-3 ", "-" + (hosts.basePort() + 203) + " ranges=")
+                .doesNotContain("tenure-1");
+
+        Path environmentFile = hosts.all().get(0).root().resolve("etc/tenure/node0.env");
+        String before = Files.readString(environmentFile);
+        assertThat(run("deploy/gcp/cluster.sh upgrade"))
+                .contains("node 0 stopped", "node 2 stopped", "node 3 stopped", "LEADER");
+        assertThat(environmentFile).hasContent(before);
     }
 
     private void machinesAreAsTheyShouldBe() {

@@ -92,6 +92,42 @@ final class GcpScriptsTest {
         assertThat(refused.output()).endsWith("to change --profile, use deploy\n");
     }
 
+    /** Nothing runs on these machines, so each change ends when it waits for the new one. */
+    @Test
+    void anInterruptedChangeCreatesItsMachinesOnce() throws Exception {
+        good("make --project p-12345 --regions us-east1,europe-west1");
+        assertThat(run("add-node 5 --regions us-west1 --wait 1", "compute instances create")
+                        .exitCode())
+                .isEqualTo(1);
+        assertThat(run("add-node 5 --wait 1", "").output()).contains("tenure-5 is not ready after 1 s");
+        List<String> things = things();
+        assertThat(String.join("\n", things))
+                .contains("instances us-west1-b tenure-5 ", "range=10.70.2.0/24", "rules=tcp:7100-7105,tcp:7200-7205 ");
+        assertThat(good("make")).contains("\n5 us-west1 10.70.2.2 tenure-5\n");
+        assertThat(good("replace-node 1 6 --dry-run"))
+                .containsSubsequence(
+                        "instances create tenure-6 --zone=europe-west1-b",
+                        "node.sh deploy 6",
+                        "members replace 1 6",
+                        "instances delete tenure-1 ",
+                        "disks delete tenure-1-data ");
+        Map<String, String> refusals = Map.of(
+                "add-node 4 --regions us-west1", "choose 6 or higher",
+                "add-node 6", "add-node needs a location for each new machine",
+                "add-node 6 7 --zones us-west1-a", "one location for each new node",
+                "add-node 5 --zones us-west1-a", "tenure-5 already exists in us-west1-b",
+                "replace-node 3 6 --yes", "there is no node 3 to replace",
+                "replace-node 1 6", "nothing was changed",
+                "remove-node 1 --yes", "the cluster did not list its members",
+                "make --regions gcp5", "To change them, use add-node");
+        for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+            Shell refused = run(refusal.getKey(), "");
+            assertThat(refused.exitCode()).as(refusal.getKey()).isEqualTo(1);
+            assertThat(refused.output()).contains(refusal.getValue());
+        }
+        assertThat(things()).isEqualTo(things);
+    }
+
     @Test
     void armMachinesGetAnArmImage() throws Exception {
         good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
@@ -182,7 +218,7 @@ final class GcpScriptsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fly: the command must be make, deploy, upgrade, check, start, stop or delete, not 'fly'",
+                "fly: the command must be make, deploy, upgrade, check, start, stop, delete, add-node, remove-node or replace-node, not 'fly'",
                 "make --disk-size: --disk-size needs a value",
                 "make --disk-size 5: --disk-size must be a number from 10 to 65536, not '5'",
                 "make --regions mars: 'mars' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5",

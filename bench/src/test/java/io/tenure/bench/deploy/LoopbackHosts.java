@@ -33,12 +33,19 @@ final class LoopbackHosts implements AutoCloseable {
     LoopbackHosts(Path scratch) throws IOException, InterruptedException {
         this.scratch = scratch;
         javaHome = ClassArchive.javaHome(scratch.resolve("jdk"), ClassArchive.BENCH);
-        List<Integer> ports = FreePorts.find(COUNT);
         for (int i = 0; i < COUNT; i++) {
-            hosts.add(new LoopbackHost(folder().resolve(Integer.toString(i)), ports.get(i)));
-            hosts.get(i).provide("java", ClassArchive.javaScript(ClassArchive.values()));
-            hosts.get(i).start();
+            add();
         }
+    }
+
+    /** Starts one more host. */
+    void add() throws IOException, InterruptedException {
+        LoopbackHost host = new LoopbackHost(
+                folder().resolve(Integer.toString(hosts.size())),
+                FreePorts.find(1).get(0));
+        hosts.add(host);
+        host.provide("java", ClassArchive.javaScript(ClassArchive.values()));
+        host.start();
     }
 
     /** Below which node i has ports P+100+i, P+200+i and those for Redis and HTTP. They are also free for one more node. */
@@ -59,7 +66,9 @@ final class LoopbackHosts implements AutoCloseable {
     }
 
     List<Integer> clientPorts() {
-        return IntStream.range(basePort + 200, basePort + 200 + COUNT).boxed().toList();
+        return IntStream.range(basePort + 200, basePort + 200 + hosts.size())
+                .boxed()
+                .toList();
     }
 
     /** For clients. */

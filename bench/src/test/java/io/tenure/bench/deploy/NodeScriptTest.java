@@ -85,6 +85,27 @@ final class NodeScriptTest {
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
     }
 
+    @Test
+    void aFoundingNodeKeepsItsListUntilItHasReceivedTheChangeOfMembers() throws Exception {
+        Path data = Files.createDirectories(folder.resolve("data/logs_node_0"));
+        Files.writeString(data.resolve("members.txt"), "members 0 1\n");
+        String own = "members:\n  - {id: 0, client: \"127.0.0.1:%d\"}\n"
+                .formatted(FreePorts.find(1).get(0));
+        Path installed = Files.writeString(folder.resolve("node0.yaml"), own + "  - {id: 1, old}\n");
+        Files.writeString(folder.resolve("node0.settings"), own + "  - {id: 2, new}\nprofile: lan\n");
+        deploy("nohup");
+        assertThat(installed)
+                .content()
+                .contains("profile: lan\n", own + "  - {id: 1, old}\n")
+                .doesNotContain("{id: 2");
+
+        Files.writeString(data.resolve("configuration.txt"), "members 9 1 next=3 id=0,role=voter id=2,role=voter\n");
+        Files.writeString(folder.resolve("node.jar.new"), "");
+        Files.writeString(folder.resolve("kv.jar.new"), "");
+        deploy("nohup");
+        assertThat(installed).content().contains(own + "  - {id: 2, new}\n").doesNotContain("{id: 1");
+    }
+
     /** On a busy machine, the forked shell may become the node only after the script has first looked at it. */
     @Test
     void aNodeThatIsSlowToLaunchIsNotReportedAsExited() throws Exception {

@@ -67,6 +67,7 @@ final class SshClusterIT {
                     .doesNotContain("node 2 stopped");
             assertThat(client.get("name1")).contains("Sam");
 
+            growAndShrink();
             assertThat(hosts.good(command("stop"), Map.of())).contains("node 0 stopped", "node 2 stopped");
             assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
             Shell down = hosts.run(command("check"), Map.of());
@@ -86,6 +87,27 @@ final class SshClusterIT {
         assertThat(scratch.resolve("tenure")).doesNotExist();
         assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
         assertThat(hosts.good(command("remove --yes"), Map.of())).isEmpty();
+    }
+
+    /** Leaves the members 0, 2 and 3. */
+    private void growAndShrink() throws Exception {
+        hosts.good("echo '3 region-2 127.0.0.1 third' >> inventory", Map.of());
+        Shell forgetful = hosts.run(command("add-node 3 --redis --http" + NODE), Map.of());
+        assertThat(forgetful.exitCode()).isEqualTo(1);
+        assertThat(forgetful.output()).contains("node 0 has: profile: lan", "these options give: profile: geo");
+        assertThat(hosts.good(command("add-node 3" + OPTIONS), Map.of())).containsPattern("\n3 +VOTER ");
+        assertThat(firstLineOfReply(260 + 3, "EXISTS name1\r\n")).isEqualTo(":1");
+
+        assertThat(hosts.good(command("remove-node 1 --yes"), Map.of()))
+                .contains("node 1 stopped", "Now delete the line of node 1 from inventory.")
+                .doesNotContainPattern("\n1 +VOTER ");
+        assertThat(scratch.resolve("tenure/data/logs_node_1")).doesNotExist();
+        Shell outdated = hosts.run(command("deploy" + OPTIONS), Map.of());
+        assertThat(outdated.exitCode()).isEqualTo(1);
+        assertThat(outdated.output())
+                .contains("use an inventory with the members 0 2 3")
+                .doesNotContain("copying");
+        hosts.good("grep -v '^1 ' inventory > rest && mv rest inventory", Map.of());
     }
 
     @Test

@@ -56,6 +56,7 @@ final class UpScriptTest {
                 "local/common.sh",
                 "local/changes.sh",
                 "local/running.sh",
+                "local/settings.sh",
                 "lib/jvm-options.sh",
                 "jvm.options")) {
             Path copy = tree.resolve("deploy").resolve(script);
@@ -277,6 +278,30 @@ final class UpScriptTest {
         environment.put("BASH_ENV", busy.toString());
         assertThat(up("--nodes 1").output()).contains("up.sh: stopping the nodes");
         assertThat(isAlive(tree.resolve("forked.pid"))).isFalse();
+    }
+
+    @Test
+    void aStartUsesTheChangedMembers() throws Exception {
+        taken.close();
+        provide("java", "case \"$*\" in *-version) ;; *) exit 1 ;; esac");
+        environment.put("JAVA_HOME", scratch.toString());
+        Path data = scratch.resolve("data");
+        Files.writeString(Files.createDirectories(data.resolve("logs_node_0")).resolve("members.txt"), "members 0 1\n");
+        Files.writeString(
+                Files.createDirectories(data.resolve("logs_node_4")).resolve("configuration.txt"),
+                "members 9 1 next=5 id=0,role=voter id=4,role=voter\n");
+        assertThat(up("--nodes 3").output()).contains("To recover, use --nodes 2,", "add-node, remove-node");
+        assertThat(up("").output()).contains("node 0 exited during startup");
+        assertThat(data.resolve("node4.yaml"))
+                .content()
+                .contains("{id: 0,", "{id: 4,")
+                .doesNotContain("{id: 1,");
+        assertThat(data.resolve("node0.yaml"))
+                .as("of a node that has missed the change")
+                .content()
+                .contains("{id: 1,")
+                .doesNotContain("{id: 4,");
+        assertThat(data.resolve("node1.yaml")).doesNotExist();
     }
 
     @Test

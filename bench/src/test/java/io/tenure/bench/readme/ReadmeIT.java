@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The quick start of README.md, run as it stands; and that every other command on any page exists. */
 final class ReadmeIT {
-    private static final List<Integer> PORTS = List.of(7100, 7101, 7102, 7200, 7201, 7202, 7260, 7271, 7280);
+    private static final List<Integer> PORTS =
+            List.of(7100, 7101, 7102, 7103, 7200, 7201, 7202, 7203, 7260, 7271, 7280);
     private static final int NODES = 3;
 
     /** Of node 1 for Redis Cluster, which the quick start does without: this test takes it. */
@@ -77,7 +78,7 @@ final class ReadmeIT {
                 checkChangesOfTheRunningCluster(copy, java);
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
-                        .contains("node 0 stopped", "node 1 stopped", "node 2 stopped");
+                        .contains("node 0 stopped", "node 2 stopped", "node 3 stopped");
             } finally {
                 if (Files.exists(copy.resolve("assignment"))) {
                     Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"));
@@ -96,7 +97,11 @@ final class ReadmeIT {
         String script = Readme.read("docs/deployment.md").blockAfter("## A local cluster", "sh");
         Shell shell = Shell.run(copy, scratch.resolve("out"), java, List.of("bash", "-e", "-c", script));
         assertThat(shell.exitCode()).as(shell.output()).isZero();
-        assertThat(shell.output()).contains("node 0 started", "node 1 started", "node 2 started", "LEADER");
+        assertThat(shell.output())
+                .containsPattern("\n3 +VOTER ")
+                .containsSubsequence(
+                        "node 3 started", "node 1 is stopped, and its data is deleted", "node 3 stopped", "LEADER")
+                .doesNotContain("node 1 started", "old file");
     }
 
     private void checkOtherClients() throws Exception {

@@ -1,0 +1,113 @@
+# shellcheck shell=bash disable=SC2154,SC2034
+# The commands add-node, remove-node and replace-node of deploy/gcp/cluster.sh, which sources this file. They create and delete the
+# machines, and deploy/ssh/cluster.sh changes the members in between. It runs on bash 3.2 and later.
+
+change_machines() {
+  local id
+  if [ ! -f "$state/inventory" ] || [ ! -f "$state/cluster" ]; then fail "there is no cluster in $state; run $me make and deploy first"; fi
+  plan_new_machines
+  [ -n "$(ids_except "${id_list[*]}" "$removing")" ] || fail "the cluster must keep at least one machine; to delete it, use delete"
+  confirm_removal "$(ids_except "${id_list[*]}" "$removing")" "their machines and disks"
+  if [ "$dry_run" = yes ]; then copy_state; fi
+  [ -z "$adding" ] || make_new_machines
+  # shellcheck disable=SC2086 # one word per ID
+  over_ssh "$command" $removing $adding --yes
+  for id in $removing; do delete_machine "$id"; done
+}
+
+zone_of() { # ID: prints nothing if there is no such machine
+  local i
+  for ((i = 0; i < ${#id_list[@]}; i++)); do
+    if [ "${id_list[i]}" = "$1" ]; then printf '%s' "${zone_list[i]}"; fi
+  done
+}
+
+# Adds the new machines to the lists, unless an interrupted command has done so. The zones are in the order of the IDs as typed.
+plan_new_machines() {
+  local id zone known i=0 typed="${change[*]}"
+  [ -n "$adding" ] || return 0
+  [ "$command" = add-node ] || typed="$adding"
+  [ "${#new_zones[@]}" -eq 0 ] || [ "${#new_zones[@]}" -eq "$(count_of "$typed")" ] \
+    || fail "--zones or --regions must name one location for each new node: $typed"
+  for id in $typed; do
+    known="$(zone_of "$id")"
+    zone="${new_zones[i]:-$known}"
+    i=$((i + 1))
+    if [ -n "$known" ]; then
+      [ "$zone" = "$known" ] || fail "$name-$id already exists in $known, not in $zone"
+      continue
+    fi
+    refuse_used_id "$id" "$next_machine_id"
+    if [ -n "$removing" ]; then
+      [ -n "$(zone_of "$removing")" ] || fail "there is no node $removing to replace; the nodes are ${id_list[*]}"
+      zone="${zone:-$(zone_of "$removing")}"
+    fi
+    [ -n "$zone" ] || fail "add-node needs a location for each new machine, as in: add-node $id --zones us-west1-b"
+    add_to_lists "$id" "$zone"
+  done
+  [ "$(count_of "$(ids_except "${id_list[*]}" "$removing")")" -le 9 ] || fail "a cluster can have at most 9 machines"
+  for id in $adding; do
+    [ "$id" -lt "$next_machine_id" ] || next_machine_id=$((id + 1))
+  done
+}
+
+# A dry run works on a copy, which gets example addresses for the new machines.
+copy_state() {
+  local copy
+  copy="$(mktemp -d)"
+  cp "$state/inventory" "$copy"
+  state="$copy"
+  trap 'rm -rf "$state"' EXIT
+}
+
+make_new_machines() {
+  local id zone address
+  check_machine_type
+  for id in $adding; do check_zones "$(zone_of "$id")"; done
+  [ "$dry_run" = yes ] || remember "$state/cluster"
+  find_all
+  if [ "$dry_run" = yes ]; then firewalls="$name-cluster,$name"; fi
+  new_key=no
+  make_regions
+  open_ports
+  for id in $adding; do make_machine "$id" "$(zone_of "$id")"; done
+  find_instances
+  for id in $adding; do
+    zone="$(zone_of "$id")"
+    address="$(field "$instances" "$name-$id" 5)"
+    [ "$dry_run" = no ] || address=10.70.0.100
+    [ -n "$address" ] || fail "$name-$id has no address"
+    set_inventory_line "$id" "$id ${zone%-*} $address $name-$id"
+  done
+  write_ssh_config
+}
+
+# The other lines stay as they are, because a lost machine has no address that gcloud could list.
+set_inventory_line() { # ID LINE: an empty line removes the node
+  awk -v id="$1" -v line="$2" '$1 != id; END { if (line != "") print line }' "$state/inventory" > "$state/inventory.new"
+  mv "$state/inventory.new" "$state/inventory"
+}
+
+# The machine leaves the state first, so that make cannot create it again.
+delete_machine() { # ID
+  local i own="$name-$1" zone all_ids=("${id_list[@]}") all_zones=("${zone_list[@]}")
+  zone="$(zone_of "$1")"
+  id_list=()
+  zone_list=()
+  for ((i = 0; i < ${#all_ids[@]}; i++)); do
+    [ "${all_ids[i]}" = "$1" ] || add_to_lists "${all_ids[i]}" "${all_zones[i]}"
+  done
+  [ "$dry_run" = yes ] || remember "$state/cluster"
+  set_inventory_line "$1" ""
+  write_ssh_config
+  find_all
+  if [ "$dry_run" = yes ]; then
+    instances="$own,$name,${zone:-ZONE}"
+    disks="$own-data,$name,${zone:-ZONE}"
+    firewalls="$name-cluster,$name"
+  fi
+  each "$(grep "^$own," <<< "$instances" || true)" delete_instance
+  each "$(grep "^$own-data," <<< "$disks" || true)" delete_disk
+  [ -z "$failed" ] || fail "node $1 is no longer a member, but some of its resources still exist; run this command again. These commands failed:$failed"
+  open_ports
+}
