@@ -1,5 +1,6 @@
 package io.tenure.cluster;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.PeerMessage;
@@ -30,8 +31,19 @@ public sealed interface RepairMessage extends PeerMessage {
      * @param commitIndex the sender's commit index from before it read the entries
      * @param log {@link Entries#NONE} if a snapshot was requested
      * @param chunk a chunk of a snapshot, or null
+     * @param members the newest configuration that the sender knows to be committed; null before the first change
      */
-    record Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy) implements RepairMessage {}
+    record Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy, Configuration members)
+            implements RepairMessage {
+        /** Says nothing of the members. */
+        public Reply(long term, long commitIndex, Entries log, SnapshotChunk chunk, Copy copy) {
+            this(term, commitIndex, log, chunk, copy, null);
+        }
+
+        public Reply with(Configuration committed) {
+            return new Reply(term, commitIndex, log, chunk, copy, committed.isFounding() ? null : committed);
+        }
+    }
 
     /**
      * A range of the responding node's log, which may be empty.

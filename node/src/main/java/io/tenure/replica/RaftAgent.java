@@ -417,7 +417,10 @@ final class RaftAgent implements Stage {
     }
 
     private void handOverMessages(Output output) {
-        queues.log().repairs.drainAnswers(answer -> queues.sender().send(answer.peer(), answer.reply()));
+        queues.log()
+                .repairs
+                .drainAnswers(answer -> queues.sender()
+                        .send(answer.peer(), answer.reply().with(raft.members().committed())));
         placement.send(queues.sender());
         for (Output.Send send : output.messages()) {
             boolean sent = queues.sender().send(send.to(), send.message());

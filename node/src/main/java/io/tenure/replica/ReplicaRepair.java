@@ -6,15 +6,15 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
 import io.tenure.config.Settings;
 import io.tenure.raft.HardState;
-import io.tenure.raft.MemberView;
+import io.tenure.raft.Input;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.repair.LostMetadata;
 import io.tenure.storage.repair.Repair;
+import io.tenure.storage.repair.RepairMembers;
 import io.tenure.storage.repair.RepairStage;
 import java.io.IOException;
 import java.util.List;
@@ -34,25 +34,24 @@ public final class ReplicaRepair {
      * @throws io.tenure.storage.format.StorageException if peers can't help; the message says what to do
      */
     public ReplicaRepair(Settings settings, Dependencies dependencies, long lastIndex, Runnable done) {
-        MemberView members = StoredMembers.read(
-                        settings, StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId()))
-                .view();
-        List<Integer> peers = members.current().idsOf(member -> member.id() != settings.nodeId());
-        int count = peers.size() + 1;
+        RepairMembers members = new RepairMembers(settings.nodeId(), StoredMembers.read(settings, dependencies.disk()));
+        boolean isAlone = members.others().isEmpty();
         // Alone, it has nobody to break its word to.
-        HardState forgotten =
-                count > 1 ? HardState.forgotten(dependencies.bounds().leaseMillisMax()) : HardState.INITIAL;
+        HardState forgotten = isAlone
+                ? HardState.INITIAL
+                : HardState.forgotten(dependencies.bounds().leaseMillisMax());
         Repair repair = Repair.open(
                 dependencies.disk(),
                 settings.nodeFolder(),
                 new DirectoryIdentity(settings.clusterId(), settings.nodeId()),
-                new LostMetadata(dependencies.random().nextLong(1, Long.MAX_VALUE), forgotten, count > 2, lastIndex));
-        if (count == 1 && !repair.isDone() && !repair.isWaitingForRoom()) {
+                new LostMetadata(
+                        dependencies.random().nextLong(1, Long.MAX_VALUE), forgotten, members.othersLead(), lastIndex));
+        if (isAlone && !repair.isDone() && !repair.isWaitingForRoom()) {
             repair.close();
             throw new StorageException("Corrupt data: " + repair.problems().get(0)
                     + ". This node is the only member, so no peer has an intact copy. " + StorageException.RESTORE);
         }
-        if (count > 1) {
+        if (!isAlone) {
             forgetTime(settings, dependencies, repair);
         }
         NodeIdentity identity = new NodeIdentity(
@@ -63,12 +62,17 @@ public final class ReplicaRepair {
                 0,
                 repair.isRejoining());
         KnownPeers known = new KnownPeers(List.of(), changed -> {}, settings.formatMax());
-        PeerInbox inbox = new PeerInbox(peers, RaftQueues.PEER_MESSAGES_MAX, wakeup);
-        PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> wakeup.wake());
-        sender.follow(members);
+        PeerInbox inbox = new PeerInbox(members.others(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
+        PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> {
+            if (event instanceof Input.Removed) {
+                members.onRemoved();
+            }
+            wakeup.wake();
+        });
+        sender.follow(members.view());
         stage = new RepairStage(
                 repair,
-                peers,
+                members,
                 dependencies.clock(),
                 inbox,
                 sender,

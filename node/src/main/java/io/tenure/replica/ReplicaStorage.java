@@ -94,7 +94,7 @@ final class ReplicaStorage {
         SettingsLimits limits = settings.limits();
         MemoryBounds memory = dependencies.bounds().memory();
         files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
-        members = StoredMembers.open(settings, files);
+        members = StoredMembers.open(settings, dependencies.disk(), files);
         formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
         store = new StateMachine(memory);
         dump = newDump();

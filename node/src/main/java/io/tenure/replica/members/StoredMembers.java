@@ -3,15 +3,18 @@ package io.tenure.replica.members;
 import io.tenure.config.Settings;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.MemberView;
+import io.tenure.storage.disk.Disk;
 import io.tenure.storage.format.ConfigurationFile;
+import io.tenure.storage.format.LoggedMembers;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * What a data directory says of the members before its log is read. This is the only place where the list in the settings becomes a
+ * What a data directory says of the members before its log is replayed. This is the only place where the list in the settings becomes a
  * configuration.
  *
  * @param founding the configuration until the log has one
@@ -20,36 +23,58 @@ import java.util.SortedSet;
  */
 public record StoredMembers(Configuration founding, Configuration cached, SortedSet<Integer> empty) {
     /**
-     * Reads the files, and records the founding members in a new directory.
+     * Reads the files for a node that starts, and records the founding members in a new directory.
      *
-     * @throws StorageException if the node was removed, or the settings list other founding members than the directory
+     * @throws StorageException if the node was removed, or the members have never changed and the settings list others than the directory
      */
-    public static StoredMembers open(Settings settings, StateFiles files) {
-        StoredMembers stored = read(settings, files);
-        return files.configuration().exists()
-                ? stored
-                : new StoredMembers(
-                        stored.founding,
-                        null,
-                        files.members()
-                                .hold(settings.memberIds(), settings.source().fileName()));
+    public static StoredMembers open(Settings settings, Disk disk, StateFiles files) {
+        ConfigurationFile file = requireNotRemoved(settings, files.configuration());
+        if (file.configuration() != null) {
+            return of(settings, file.configuration().founders(), file.configuration());
+        }
+        List<Integer> noted = files.members().founders().orElse(settings.memberIds());
+        // The log is searched only if the file may have been lost. The core then finds the members in the log by
+        // itself.
+        Optional<Configuration> logged = noted.equals(settings.memberIds()) && !file.exists()
+                ? Optional.empty()
+                : LoggedMembers.find(disk, settings.nodeFolder());
+        if (file.exists() || logged.isPresent()) {
+            return of(settings, logged.map(Configuration::founders).orElse(noted), null);
+        }
+        SortedSet<Integer> empty =
+                files.members().hold(settings.memberIds(), settings.source().fileName());
+        return new StoredMembers(settings.founding(settings.memberIds()), null, empty);
     }
 
-    /** Like {@link #open}, but changes nothing, and leaves {@code empty} empty. */
-    public static StoredMembers read(Settings settings, StateFiles files) {
-        ConfigurationFile file = files.configuration();
+    /** The members for a node that does not replay its log. It changes nothing, and throws as {@link #open} does. */
+    public static MemberView read(Settings settings, Disk disk) {
+        StateFiles files = StateFiles.of(disk, settings.nodeFolder(), settings.nodeId());
+        ConfigurationFile file = requireNotRemoved(settings, files.configuration());
+        Configuration known = Optional.ofNullable(file.configuration())
+                .or(() -> LoggedMembers.find(disk, settings.nodeFolder()))
+                .orElse(null);
+        if (known != null) {
+            return of(settings, known.founders(), known).view();
+        }
+        if (!file.exists()) {
+            files.members().check(settings.memberIds(), settings.source().fileName());
+        }
+        List<Integer> founders =
+                file.exists() ? files.members().founders().orElse(settings.memberIds()) : settings.memberIds();
+        return of(settings, founders, null).view();
+    }
+
+    private static StoredMembers of(Settings settings, List<Integer> founders, Configuration cached) {
+        return new StoredMembers(settings.founding(founders), cached, Collections.emptySortedSet());
+    }
+
+    private static ConfigurationFile requireNotRemoved(Settings settings, ConfigurationFile file) {
         if (file.isRemoved()) {
             throw new StorageException("Node " + settings.nodeId()
                     + " has been removed from the cluster, so it did not start. To use this" + " machine again, delete "
                     + settings.nodeFolder() + " and add it as a new node with \"tenure join\" (docs/members.md)");
         }
-        if (!file.exists()) {
-            files.members().check(settings.memberIds(), settings.source().fileName());
-        }
-        List<Integer> founders = file.configuration() != null
-                ? file.configuration().founders()
-                : file.exists() ? files.members().founders().orElse(settings.memberIds()) : settings.memberIds();
-        return new StoredMembers(settings.founding(founders), file.configuration(), Collections.emptySortedSet());
+        return file;
     }
 
     /** The members as far as they are known without the log. */

@@ -14,7 +14,6 @@ import io.tenure.server.demo.DemoException;
 import io.tenure.server.join.JoinException;
 import io.tenure.server.warmup.JitWarmup;
 import io.tenure.storage.disk.FileDisk;
-import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
@@ -161,7 +160,7 @@ final class Main implements Callable<Integer> {
         }
         Settings settings = Settings.load(conf);
         if (check) {
-            StoredMembers.read(settings, StateFiles.of(new FileDisk(), settings.nodeFolder(), settings.nodeId()));
+            StoredMembers.read(settings, new FileDisk());
             PrintWriter out = spec.commandLine().getOut();
             out.println(conf + " is valid");
             out.println(settings.summary());

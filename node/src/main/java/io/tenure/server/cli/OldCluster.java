@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -44,13 +45,26 @@ final class OldCluster {
                 out.println(address + " is running without a leader. Stop it before you start the new cluster.");
             }
         }
-        int available = running.size() + (running.containsKey(survivor.nodeId()) ? 0 : 1);
-        if (running.values().stream().anyMatch(status -> available > status.getMembersCount() / 2)) {
+        if (running.values().stream()
+                .anyMatch(status ->
+                        hasMajority(status, MemberRole.INCOMING) && hasMajority(status, MemberRole.OUTGOING))) {
             throw new StorageException(
                     "node " + survivor.nodeId() + " and the running nodes " + running.keySet()
                             + " are a majority, so the old cluster needs no recovery. Start node " + survivor.nodeId()
                             + " again. If they cannot elect a leader, stop them all and repeat the command. Nothing was changed");
         }
+    }
+
+    /** Whether the survivor and the running nodes are a majority of one half of the voters that this node knows. */
+    private boolean hasMajority(NodeStatus status, MemberRole onlyInThisHalf) {
+        List<Integer> half = status.getMembersList().stream()
+                .filter(member -> member.getRole() == MemberRole.VOTER || member.getRole() == onlyInThisHalf)
+                .map(io.tenure.protocol.proto.Member::getNodeId)
+                .toList();
+        return half.stream()
+                        .filter(id -> id == survivor.nodeId() || running.containsKey(id))
+                        .count()
+                > half.size() / 2;
     }
 
     /** Refuses if a running node has committed entries that the survivor lacks. */

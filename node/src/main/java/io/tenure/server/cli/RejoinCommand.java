@@ -3,10 +3,11 @@ package io.tenure.server.cli;
 import io.tenure.command.FileNames;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsTiming;
+import io.tenure.raft.Configuration;
+import io.tenure.replica.members.StoredMembers;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.DirectoryIdentity;
-import io.tenure.storage.format.MembersFile;
 import io.tenure.storage.wal.Rejoin;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -33,9 +34,6 @@ import picocli.CommandLine.Spec;
         versionProvider = Main.Version.class,
         sortOptions = false)
 public final class RejoinCommand implements Callable<Integer> {
-    /** Without the one that rejoins there must be a majority. */
-    private static final int MEMBERS_MIN = 3;
-
     private final Disk disk;
     private final RandomGenerator random;
 
@@ -61,19 +59,20 @@ public final class RejoinCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--conf FILE is missing");
         }
         Settings settings = Settings.load(conf);
-        if (settings.members().size() < MEMBERS_MIN) {
+        Configuration members = StoredMembers.read(settings, disk).current();
+        if (!members.isQuorum(id -> id != settings.nodeId())) {
             throw settings.source()
                     .refuse(
                             "members",
-                            settings.members().size() + " of them",
+                            members.voters().size() + " of them",
                             "a rejoin needs the other members to be a majority, so that"
                                     + " they can elect a leader to fetch the data from",
-                            MEMBERS_MIN
-                                    + " members or more; for a smaller cluster, see docs/backup.md#restore-a-backup");
+                            "3 members or more"
+                                    + (members.isFounding()
+                                            ? ". If the cluster has grown, list its current members"
+                                            : ""));
         }
         String folder = settings.nodeFolder();
-        new MembersFile(disk, folder, settings.nodeId())
-                .check(settings.memberIds(), settings.source().fileName());
         String old = begin(disk, settings, random, SettingsTiming.LEASE_MILLIS_MAX);
         PrintWriter out = spec.commandLine().getOut();
         out.println("Node " + settings.nodeId() + " of cluster " + settings.clusterId()

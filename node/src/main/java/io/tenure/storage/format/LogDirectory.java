@@ -305,7 +305,8 @@ public final class LogDirectory {
     public void beginRestore() throws IOException {
         createFile(path + RESTORE_UNFINISHED);
         disk.forceFolder(path);
-        List<String> others = List.of(SNAPSHOT, MEMBERS, FORMATS, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
+        List<String> others =
+                List.of(SNAPSHOT, MEMBERS, CONFIGURATION, FORMATS, TIME, MetadataFiles.NAME, MetadataFiles.COPY_NAME);
         for (String name : disk.list(path)) {
             if (others.contains(name)) {
                 disk.delete(path + '/' + name);

@@ -31,7 +31,7 @@ import java.util.List;
 public record LostMetadata(long incarnation, HardState hardState, boolean othersLead, long lastIndex) {
     private static final int PIECE_BYTES = 1 << 16;
     private static final String NO_LEADER =
-            "with fewer than three members, the others can't elect a leader to restore it. Nothing"
+            "with fewer than three voters, the others can't elect a leader to restore it. Nothing"
                     + " was changed. " + StorageException.RESTORE + ". The log and"
                     + " snapshot files that are still readable, on any member, are plain text";
 
@@ -73,8 +73,23 @@ public record LostMetadata(long incarnation, HardState hardState, boolean others
             scan.readLog(made);
             return scan;
         }
+        requireIntactLog(scan, made);
         copies.write(made);
         return scan(disk, folder, identity);
+    }
+
+    /** A corrupt entry may be the one that added members, to which this node has given votes. */
+    private static void requireIntactLog(CorruptDirectory scan, Metadata made) throws IOException {
+        if (made.install() != null) {
+            return;
+        }
+        scan.folder.finishSteps(made);
+        scan.readLog(made);
+        if (scan.isLogDamaged()) {
+            throw new StorageException("Corrupt data: both copies of the metadata in " + scan.folder.path()
+                    + ", and the log, so this node can't tell whether it is the only member. Nothing was changed. "
+                    + StorageException.RESTORE);
+        }
     }
 
     /**

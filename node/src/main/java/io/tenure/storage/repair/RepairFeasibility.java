@@ -1,7 +1,9 @@
 package io.tenure.storage.repair;
 
 import io.tenure.cluster.RepairMessage;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides whether a repair can still succeed. It cannot once <em>every</em> other member has said that it lacks the
@@ -11,19 +13,20 @@ import java.util.List;
  * @param lowestSnapshotIndex the index that a snapshot must reach to help
  * @param peers all other members
  */
-record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers) {
+record RepairFeasibility(MissingData need, long lowestSnapshotIndex, List<RepairPeer> peers, RepairMembers members) {
     /** Whether waiting is in vain. */
     boolean isHopeless() {
-        int fit = 0;
+        Set<Integer> fit = new HashSet<>();
         for (RepairPeer peer : peers) {
             RepairMessage.Reply refusal = peer.refusal();
             if (refusal == null || (!(need instanceof MissingData.Majority) && canSendSnapshot(refusal))) {
                 return false;
             }
-            fit += refusal.copy().damaged() && refusal.copy().repairing() ? 0 : 1;
+            if (!(refusal.copy().damaged() && refusal.copy().repairing())) {
+                fit.add(peer.id);
+            }
         }
-        int majority = (peers.size() + 1) / 2 + 1;
-        return fit < majority;
+        return !members.areQuorumWithoutSelf(fit::contains);
     }
 
     /** It has one that would do, or makes one, as it knows what is to be in it. */

@@ -50,6 +50,7 @@ public final class RepairStage implements Stage {
     private static final int PROBLEMS_TOLD = 3;
 
     private final Repair repair;
+    private final RepairMembers members;
     private final List<RepairPeer> peers = new ArrayList<>();
     private final Clock clock;
     private final PeerInbox inbox;
@@ -75,9 +76,10 @@ public final class RepairStage implements Stage {
 
     /** Makes the stage; {@code done} runs in its turn once nothing is lacking, after the folder was given back. */
     public RepairStage(
-            Repair repair, List<Integer> peers, Clock clock, PeerInbox inbox, PeerSender sender, Runnable done) {
+            Repair repair, RepairMembers members, Clock clock, PeerInbox inbox, PeerSender sender, Runnable done) {
         this.repair = repair;
-        peers.forEach(id -> this.peers.add(new RepairPeer(id)));
+        this.members = members;
+        members.others().forEach(id -> peers.add(new RepairPeer(id)));
         this.clock = clock;
         this.inbox = inbox;
         this.sender = sender;
@@ -113,6 +115,7 @@ public final class RepairStage implements Stage {
         if (finished) {
             return 0;
         }
+        members.requireNotRemoved();
         inbox.drain(this::onMessage, MESSAGES_A_TURN);
         if (repair.isDone()) {
             finished = true;
@@ -246,7 +249,7 @@ public final class RepairStage implements Stage {
     }
 
     private RepairFeasibility outlook() {
-        return new RepairFeasibility(need(), repair.lowestSnapshotIndex(), peers);
+        return new RepairFeasibility(need(), repair.lowestSnapshotIndex(), peers, members);
     }
 
     private void stopIfHopeless(long now) {
@@ -294,7 +297,27 @@ public final class RepairStage implements Stage {
         return String.join("; ", problems.subList(0, told)) + (more > 0 ? "; and " + more + " more" : "");
     }
 
+    /** The peer that is being asked keeps its turn, unless it was removed. */
+    private void followMembers() {
+        List<Integer> ids = members.others();
+        RepairPeer asked = peers.isEmpty() ? null : peers.get(at);
+        peers.removeIf(peer -> !ids.contains(peer.id));
+        ids.stream()
+                .filter(id -> peers.stream().noneMatch(peer -> peer.id == id))
+                .toList()
+                .forEach(id -> peers.add(new RepairPeer(id)));
+        at = Math.max(0, peers.indexOf(asked));
+        if (!peers.contains(asked)) {
+            endTransfer();
+        }
+        sender.follow(members.view());
+    }
+
     private void onMessage(int from, PeerMessage message) {
+        boolean isNewer = message instanceof RepairMessage.Reply reply && members.onReport(reply.members());
+        if (members.onHeard(from) || isNewer) {
+            followMembers();
+        }
         if (message instanceof RepairMessage.Request request) {
             serve(from, request);
         } else if (message instanceof RepairMessage.Reply reply) {
@@ -349,7 +372,7 @@ public final class RepairStage implements Stage {
         peer.onReply(now);
         peer.onRefusal(reply, reply.log().firstIndex(), now);
         peer.onWord(reply);
-        if (peers.stream().filter(RepairPeer::goesOn).count() > (peers.size() + 1) / 2) {
+        if (members.areQuorumWithoutSelf(id -> peers.stream().anyMatch(each -> each.id == id && each.goesOn()))) {
             LOGGER.warn(
                     "a majority of the members is intact, so this node discards what it has lost ({}) and rejoins",
                     problems());

@@ -1,8 +1,11 @@
 package io.tenure.storage.wal;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.HardState;
+import io.tenure.raft.MemberView;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
@@ -168,6 +171,11 @@ public final class Rejoin {
             disk.delete(made.path() + '/' + name);
         }
         made.createFiles();
+        // The settings may list only members that are long gone.
+        Configuration members = ConfigurationFile.read(disk, folder).configuration();
+        if (members != null) {
+            ConfigurationFile.read(disk, made.path()).write(MemberView.of(members));
+        }
         new MetadataFiles(disk, made.path()).write(newMetadata(random));
         made.forceNames();
         made.forceDataName();

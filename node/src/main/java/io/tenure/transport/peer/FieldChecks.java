@@ -1,8 +1,10 @@
 package io.tenure.transport.peer;
 
 import io.tenure.protocol.Limits;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
+import io.tenure.storage.entry.ConfigurationText;
 
 /** Range checks for the fields of peer messages. An error names the message, the field and the allowed values. */
 final class FieldChecks {
@@ -64,5 +66,13 @@ final class FieldChecks {
             throw malformed(what, "time_millis " + millis + " is not in 0.." + TimeReading.MILLIS_MAX);
         }
         return millis;
+    }
+
+    static Configuration configuration(String what, String text) throws MalformedFrameException {
+        try {
+            return ConfigurationText.parseWithPosition(text);
+        } catch (IllegalArgumentException e) {
+            throw malformed(what, "a configuration: " + e.getMessage());
+        }
     }
 }

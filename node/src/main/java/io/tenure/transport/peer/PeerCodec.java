@@ -203,13 +203,11 @@ public final class PeerCodec {
             throw malformed(
                     "RequestVoteReply", reply.getConfigurationsCount() + " configurations; at most 2 are allowed");
         }
-        try {
-            return reply.getConfigurationsList().stream()
-                    .map(ConfigurationText::parseWithPosition)
-                    .toList();
-        } catch (IllegalArgumentException e) {
-            throw malformed("RequestVoteReply", "a configuration: " + e.getMessage());
+        List<Configuration> configurations = new ArrayList<>();
+        for (String text : reply.getConfigurationsList()) {
+            configurations.add(FieldChecks.configuration("RequestVoteReply", text));
         }
+        return configurations;
     }
 
     private AppendEntry encode(Message.AppendEntry append) {

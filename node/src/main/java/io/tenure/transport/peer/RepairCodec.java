@@ -8,6 +8,7 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.PeerMessage;
 import io.tenure.raft.SnapshotChunk;
+import io.tenure.storage.entry.ConfigurationText;
 import java.util.List;
 
 /** The part of {@link PeerCodec} for repair messages. It is stateless and thread-safe. */
@@ -49,6 +50,9 @@ final class RepairCodec {
         if (!reply.log().entries().isEmpty()) {
             encoded.setBatch(BatchCodec.encode(reply.log().entries()));
         }
+        if (reply.members() != null) {
+            encoded.setConfiguration(ConfigurationText.withPosition(reply.members()));
+        }
         SnapshotChunk chunk = reply.chunk();
         if (chunk != null) {
             encoded.setLastIncludedIndex(chunk.last().index())
@@ -88,6 +92,7 @@ final class RepairCodec {
                 reply.getCommitIndex(),
                 new RepairMessage.Entries(reply.getFirstIndex(), previousTerm, entries),
                 chunk,
-                copy);
+                copy,
+                reply.getConfiguration().isEmpty() ? null : FieldChecks.configuration(what, reply.getConfiguration()));
     }
 }

@@ -82,9 +82,11 @@ final class LostMetadataTest {
             disk.remove(FOLDER + '/' + file);
         }
         assertThat(JournalCheck.check(disk, FOLDER).problems()).hasSizeGreaterThan(1);
-        try (Repair repair = Repair.open(disk, FOLDER, IDENTITY, ALONE)) {
-            assertThat(repair.isDone()).isFalse();
-        }
+        assertThatThrownBy(() -> Repair.open(disk, FOLDER, IDENTITY, ALONE))
+                .hasMessageContaining("can't tell whether it is the only member");
+        assertThat(disk.exists(FOLDER + '/' + MetadataFiles.NAME))
+                .as("its votes are not taken for lost")
+                .isFalse();
     }
 
     /** Writes entries after {@code base}, and compacts the log if the snapshot includes some of them. */

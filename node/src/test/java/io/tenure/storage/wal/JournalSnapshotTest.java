@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.tenure.model.ClusterState;
 import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.SessionRecord;
 import io.tenure.model.SnapshotHeader;
@@ -88,7 +89,8 @@ final class JournalSnapshotTest {
         assertThat(seen.all)
                 .containsExactly(
                         "SnapshotHeader[last=EntryId[index=8, term=1], leasePromisedMillisMax=2500, evictedUpTo=0, "
-                                + "tagsLostUpTo=0, switchIndex=0, timeMillis=0, restoredAt=0]",
+                                + "tagsLostUpTo=0, switchIndex=0, timeMillis=0, restoredAt=0, cluster="
+                                + ClusterState.NONE + "]",
                         "SessionRecord[id=7, forgottenUpTo=0, highest=1, lastIndex=1, indexes=[1], receipts=[]]",
                         "a=of 8",
                         "b=of 8",

@@ -1,0 +1,88 @@
+package io.tenure.storage.format;
+
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.DiskFile;
+import io.tenure.storage.entry.ConfigurationText;
+import io.tenure.storage.entry.LineParser;
+import io.tenure.storage.entry.Operation;
+import io.tenure.storage.entry.TaggedLines;
+import io.tenure.storage.snapshot.CorruptSnapshotException;
+import io.tenure.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Searches the snapshot and the log for the members, when {@code configuration.txt} is lost. It skips whatever is corrupt. */
+public final class LoggedMembers {
+    private static final int PIECE_BYTES = 1 << 20;
+
+    /** Pieces overlap by more than the longest {@code MEMBERS} line. */
+    private static final int OVERLAP_BYTES = 64 << 10;
+
+    private static final String START = "\n" + Operation.MEMBERS.word() + ' ';
+
+    private LoggedMembers() {}
+
+    /**
+     * The last configuration that is readable. Its position is only a lower bound, so it is good for no more than whom to ask.
+     *
+     * @throws StorageException if the disk fails
+     */
+    public static Optional<Configuration> find(Disk disk, String folder) {
+        LogDirectory directory = new LogDirectory(disk, folder);
+        try {
+            if (!disk.exists(folder)) {
+                return Optional.empty();
+            }
+            Configuration found = inSnapshot(disk, directory);
+            for (long first : directory.rolled()) {
+                found = lastIn(disk, directory.rolledText(first), found);
+            }
+            return Optional.ofNullable(lastIn(disk, directory.text(), found));
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    private static Configuration inSnapshot(Disk disk, LogDirectory directory) throws IOException {
+        try {
+            return disk.exists(directory.snapshot())
+                    ? new SnapshotReader(disk, directory.snapshot())
+                            .readHeader()
+                            .cluster()
+                            .configuration()
+                    : null;
+        } catch (CorruptSnapshotException e) {
+            return null; // The repair reports it.
+        }
+    }
+
+    private static Configuration lastIn(Disk disk, String path, Configuration before) throws IOException {
+        Configuration found = before;
+        try (DiskFile file = disk.openIfThere(path)) {
+            for (long at = 0; at < file.size(); at += PIECE_BYTES - OVERLAP_BYTES) {
+                ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, file.size() - at));
+                file.readFully(at, piece);
+                found = lastIn((at == 0 ? "\n" : "") + new String(piece.array(), StandardCharsets.ISO_8859_1), found);
+            }
+        }
+        return found;
+    }
+
+    private static Configuration lastIn(String text, Configuration before) {
+        Configuration found = before;
+        for (int start = text.indexOf(START); start >= 0; start = text.indexOf(START, start + 1)) {
+            int end = Math.max(start, text.indexOf('\n', start + 1));
+            byte[] line = text.substring(start + 1, end + 1).getBytes(StandardCharsets.ISO_8859_1);
+            LineParser parser = new LineParser();
+            if (parser.tryParse(TaggedLines.one(0, Entry.MANY_KEYS, 0, 0, line, 0, line.length))) {
+                found = ConfigurationText.parse(parser.text()).at(new EntryId(1, parser.term()));
+            }
+        }
+        return found;
+    }
+}

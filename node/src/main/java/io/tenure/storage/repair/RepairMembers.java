@@ -1,0 +1,81 @@
+package io.tenure.storage.repair;
+
+import io.tenure.raft.Configuration;
+import io.tenure.raft.MemberView;
+import io.tenure.storage.format.StorageException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+
+/**
+ * The members as a node knows them while its own log cannot be trusted. It asks those that its data directory lists and any that
+ * connect, and counts by the newest configuration that one of them has reported. Confined to the repair stage's thread, except for
+ * {@link #onRemoved}.
+ */
+public final class RepairMembers {
+    private final int self;
+    private final MemberView stored;
+    private final SortedSet<Integer> others = new TreeSet<>();
+    private Configuration reported;
+    private volatile boolean isRemoved;
+
+    /** {@code stored} is what the data directory says. */
+    public RepairMembers(int self, MemberView stored) {
+        this.self = self;
+        this.stored = stored;
+        stored.current().ids().forEach(this::onHeard);
+    }
+
+    /** The nodes to ask. */
+    public List<Integer> others() {
+        return List.copyOf(others);
+    }
+
+    /** Whether the other voters can elect a leader without this node. */
+    public boolean othersLead() {
+        return areQuorumWithoutSelf(id -> true);
+    }
+
+    /** A peer has said that this node was removed. Any thread. */
+    public void onRemoved() {
+        isRemoved = true;
+    }
+
+    void requireNotRemoved() {
+        if (isRemoved) {
+            throw new StorageException(
+                    "Node " + self + " has been removed from the cluster, so its corrupt data is not repaired."
+                            + " To use this machine again, delete its data directory and run \"tenure join\" (docs/members.md)");
+        }
+    }
+
+    boolean areQuorumWithoutSelf(IntPredicate id) {
+        return (reported == null ? stored.current() : reported).isQuorum(each -> each != self && id.test(each));
+    }
+
+    /** Returns whether the node is new among {@link #others}. */
+    boolean onHeard(int node) {
+        return node != self && (reported == null || !reported.hasRemoved(node)) && others.add(node);
+    }
+
+    /** Returns whether the configuration, which may be null, is the newest that was reported. */
+    boolean onReport(Configuration committed) {
+        if (committed == null || (reported != null && !committed.isNewerThan(reported))) {
+            return false;
+        }
+        reported = committed;
+        others.removeIf(committed::hasRemoved);
+        committed.ids().forEach(this::onHeard);
+        return true;
+    }
+
+    /** Whom to connect to. */
+    public MemberView view() {
+        if (reported == null) {
+            return stored;
+        }
+        Configuration current = stored.current().isNewerThan(reported) ? stored.current() : reported;
+        return MemberView.of(current, reported, List.of(stored.current(), reported), false);
+    }
+}
