@@ -20,11 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class BackupPageTest {
     private static final String START = "tenure --conf restored.yaml";
-    private static final String PROGRAMS = """
-            run() { exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"; }
-            kv() { run io.tenure.cli.Kv "$@" --timeout 60s; }
-            tenure() { run --add-exports java.base/jdk.internal.misc=ALL-UNNAMED io.tenure.server.cli.Main "$@"; }
-            """;
 
     @TempDir
     Path directory;
@@ -36,7 +31,7 @@ final class BackupPageTest {
         try (ClusterWithPorts old = startOld(1)) {
             old.client().set("greeting", "hello");
             for (String command : blocks("Take a backup", "sh")) {
-                run(command);
+                shell().run(command);
             }
         }
         createAndCheckNewCluster("Restore a backup");
@@ -69,9 +64,9 @@ final class BackupPageTest {
         List<String> commands = blocks(section, "sh");
         assertThat(commands).endsWith(START);
         for (String command : commands.subList(0, commands.size() - 1)) {
-            run(command);
+            shell().run(command);
         }
-        Process node = start(START);
+        Process node = shell().start(START);
         try (TenureClient client = TenureClient.connect(
                 ClientOptions.of("127.0.0.1:" + ports.get(0)).withTimeout(Duration.ofSeconds(60)))) {
             assertThat(client.get("greeting")).contains("hello");
@@ -81,36 +76,10 @@ final class BackupPageTest {
     }
 
     private static List<String> blocks(String section, String language) {
-        String text = Repository.read("docs/backup.md")
-                .split("\n## " + section + "\n", -1)[1]
-                .split("\n## ", -1)[0];
-        return Pattern.compile("(?ms)^ *```" + language + "\n(.*?)\n *```$")
-                .matcher(text)
-                .results()
-                .map(block -> block.group(1).stripIndent())
-                .toList();
+        return ManualShell.blocks("docs/backup.md", section, language);
     }
 
-    private void run(String command) throws Exception {
-        Process process = start(command);
-        try {
-            assertThat(process.waitFor())
-                    .as("%s%n%s", command, Files.readString(directory.resolve("output")))
-                    .isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    private Process start(String command) throws IOException {
-        assertThat(command).as("the shell ends with its first command").hasLineCount(1);
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", PROGRAMS + command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile());
-        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-        shell.environment().put("TENURE_CLUSTER", oldAddresses);
-        return shell.start();
+    private ManualShell shell() {
+        return new ManualShell(directory, oldAddresses);
     }
 }

@@ -1,0 +1,58 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the {@code kv} and {@code tenure} commands of the manual with the classes of this build.
+ *
+ * @param directory the working directory, which also gets the output
+ * @param addresses the value of TENURE_CLUSTER
+ */
+record ManualShell(Path directory, String addresses) {
+    private static final String PROGRAMS = """
+            run() { exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"; }
+            kv() { run io.tenure.cli.Kv "$@" --timeout 60s; }
+            tenure() { run --add-exports java.base/jdk.internal.misc=ALL-UNNAMED io.tenure.server.cli.Main "$@"; }
+            """;
+
+    /** The code blocks of one section of a page. */
+    static List<String> blocks(String page, String section, String language) {
+        String text =
+                Repository.read(page).split("\n## " + section + "\n", -1)[1].split("\n## ", -1)[0];
+        return Pattern.compile("(?ms)^ *```" + language + "\n(.*?)\n *```$")
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1).stripIndent())
+                .toList();
+    }
+
+    /** Expects success. */
+    void run(String command) throws Exception {
+        Process process = start(command);
+        try {
+            assertThat(process.waitFor())
+                    .as("%s%n%s", command, Files.readString(directory.resolve("output")))
+                    .isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    Process start(String command) throws IOException {
+        assertThat(command).as("the shell ends with its first command").hasLineCount(1);
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", PROGRAMS + command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile());
+        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        shell.environment().put("TENURE_CLUSTER", addresses);
+        return shell.start();
+    }
+}
