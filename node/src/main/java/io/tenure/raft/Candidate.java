@@ -111,9 +111,12 @@ final class Candidate implements RoleState {
     private void onDenied(int from) {
         denials.add(from);
         Configuration configuration = node.configuration();
-        boolean mayWinWithOneAbsent = configuration.voters().stream()
-                .filter(absent -> absent != node.self() && !denials.contains(absent))
-                .anyMatch(absent -> configuration.isQuorum(voter -> voter != absent && !denials.contains(voter)));
+        boolean mayWinWithOneAbsent = false;
+        for (int absent : configuration.voters()) {
+            mayWinWithOneAbsent |= absent != node.self()
+                    && !denials.contains(absent)
+                    && configuration.isQuorum(voter -> voter != absent && !denials.contains(voter));
+        }
         if (!mayWinWithOneAbsent) {
             deadlineNanos = Math.min(deadlineNanos, node.now + node.quickElection.drawRetryNanos());
         }

@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Quorum;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -9,9 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * The members of a cluster as one {@code MEMBERS} entry of the log lists them, and all quorum arithmetic (docs/internals/membership.md).
@@ -53,9 +54,10 @@ public final class Configuration {
         this.nextId = nextId;
         this.founders = List.copyOf(founders);
         this.members = List.copyOf(members);
-        ids = members.stream().mapToInt(Member::id).toArray();
-        requireAscendingIds(ids);
-        requireAscendingIds(founders.stream().mapToInt(Integer::intValue).toArray());
+        ids = new int[members.size()];
+        Arrays.setAll(ids, slot -> members.get(slot).id());
+        requireAscendingIds(ids());
+        requireAscendingIds(founders);
         int[] oldHalf = positionsOf(Member::isInOldHalf);
         int[] newHalf = positionsOf(Member::isInNewHalf);
         if (oldHalf.length == 0 || newHalf.length == 0) {
@@ -65,32 +67,36 @@ public final class Configuration {
         isJoint = !Arrays.equals(oldHalf, newHalf);
     }
 
-    private void requireAscendingIds(int[] list) {
-        boolean isValid = list.length > 0 && list.length <= MEMBERS_MAX && nextId <= NODE_ID_MAX + 1;
-        for (int i = 0; i < list.length; i++) {
-            isValid &= list[i] > (i == 0 ? -1 : list[i - 1]) && list[i] < nextId;
+    private void requireAscendingIds(List<Integer> list) {
+        boolean isValid = list.size() > 0 && list.size() <= MEMBERS_MAX && nextId <= NODE_ID_MAX + 1;
+        for (int i = 0; i < list.size(); i++) {
+            isValid &= list.get(i) > (i == 0 ? -1 : list.get(i - 1)) && list.get(i) < nextId;
         }
         if (!isValid) {
-            throw new IllegalArgumentException("the IDs " + Arrays.toString(list) + " must be 1 to " + MEMBERS_MAX
-                    + " ascending numbers below " + nextId);
+            throw new IllegalArgumentException(
+                    "the IDs " + list + " must be 1 to " + MEMBERS_MAX + " ascending numbers below " + nextId);
         }
     }
 
     private int[] positionsOf(Predicate<Member> test) {
-        return IntStream.range(0, ids.length)
-                .filter(at -> test.test(members.get(at)))
-                .toArray();
+        List<Integer> some = idsOf(test);
+        int[] slots = new int[some.size()];
+        Arrays.setAll(slots, i -> slotOf(some.get(i)));
+        return slots;
     }
 
     /** The founding configuration of these voters, which are in the order of their IDs. */
     public static Configuration founding(List<Member> voters) {
-        List<Integer> founders = voters.stream().map(Member::id).toList();
+        List<Integer> founders = new ArrayList<>();
+        voters.forEach(voter -> founders.add(voter.id()));
         return new Configuration(NO_UID, Collections.max(founders) + 1, founders, voters);
     }
 
     /** A founding configuration without addresses. */
     public static Configuration ofVoters(Collection<Integer> ids) {
-        return founding(ids.stream().sorted().map(Member::founder).toList());
+        List<Member> voters = new ArrayList<>();
+        new TreeSet<>(ids).forEach(id -> voters.add(Member.founder(id)));
+        return founding(voters);
     }
 
     /** The same configuration, as the entry at that position. */
@@ -100,8 +106,8 @@ public final class Configuration {
 
     /** The configuration that follows this one with other members, which may be in any order. */
     public Configuration withMembers(Collection<Member> others) {
-        List<Member> sorted =
-                others.stream().sorted(Comparator.comparingInt(Member::id)).toList();
+        List<Member> sorted = new ArrayList<>(others);
+        sorted.sort(Comparator.comparingInt(Member::id));
         return new Configuration(
                 clusterUid, Math.max(nextId, sorted.get(sorted.size() - 1).id() + 1), founders, sorted);
     }
@@ -112,10 +118,10 @@ public final class Configuration {
 
     /** The configuration that completes this joint one. */
     public Configuration leaveJoint() {
-        return withMembers(members.stream()
-                .filter(member -> member.role() != Member.Role.OUTGOING)
-                .map(member -> member.votes() ? member.as(Member.Role.VOTER) : member)
-                .toList());
+        List<Member> staying = new ArrayList<>(members);
+        staying.removeIf(member -> member.role() == Member.Role.OUTGOING);
+        staying.replaceAll(member -> member.votes() ? member.as(Member.Role.VOTER) : member);
+        return withMembers(staying);
     }
 
     /** Whether {@code next} is at most one joint step away, so that each of its quorums shares a node with each quorum of this one. */
@@ -166,7 +172,13 @@ public final class Configuration {
     }
 
     public List<Integer> idsOf(Predicate<Member> test) {
-        return members.stream().filter(test).map(Member::id).toList();
+        List<Integer> some = new ArrayList<>();
+        for (Member member : members) {
+            if (test.test(member)) {
+                some.add(member.id());
+            }
+        }
+        return some;
     }
 
     /** Null if the node is not a member. */
@@ -186,7 +198,7 @@ public final class Configuration {
 
     /** Whether the node is not a member and can never become one. That is final only if this configuration is committed. */
     public boolean hasRemoved(int id) {
-        return !isFounding() && id < nextId && !has(id);
+        return !isFounding() && id >= 0 && id < nextId && !has(id);
     }
 
     public boolean isJoint() {
@@ -210,7 +222,9 @@ public final class Configuration {
 
     /** For each slot, the slot of the same member in an earlier configuration; negative for a new member. */
     public int[] slotsIn(Configuration earlier) {
-        return Arrays.stream(ids).map(earlier::slotOf).toArray();
+        int[] slots = new int[ids.length];
+        Arrays.setAll(slots, slot -> earlier.slotOf(ids[slot]));
+        return slots;
     }
 
     @Override

@@ -102,8 +102,10 @@ final class ConfigurationLog {
         if (view == null) {
             List<Configuration> known = new ArrayList<>(inLog);
             known.addAll(hints);
-            Configuration current =
-                    known.stream().reduce(newest(), (best, each) -> each.isNewerThan(best) ? each : best);
+            Configuration current = newest();
+            for (Configuration hint : hints) {
+                current = hint.isNewerThan(current) ? hint : current;
+            }
             view = MemberView.of(current, inLog.get(0), known, isRemoved);
         }
         return view;

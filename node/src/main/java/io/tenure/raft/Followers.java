@@ -31,8 +31,9 @@ final class Followers {
             follower.slot = configuration.slotOf(id);
             next.add(follower);
         }
-        all = next.toArray(Progress[]::new);
-        voters = next.stream().filter(each -> configuration.isVoter(each.peer)).toArray(Progress[]::new);
+        all = next.toArray(new Progress[0]);
+        next.removeIf(each -> !configuration.isVoter(each.peer));
+        voters = next.toArray(new Progress[0]);
     }
 
     /** Voters and learners. The caller must not change the array. */

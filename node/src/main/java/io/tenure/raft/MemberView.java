@@ -1,7 +1,7 @@
 package io.tenure.raft;
 
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,11 +25,9 @@ public record MemberView(
     public static MemberView of(
             Configuration current, Configuration committed, List<Configuration> known, boolean isRemoved) {
         SortedMap<Integer, Member> contacts = new TreeMap<>();
-        known.stream()
-                .sorted(Comparator.comparingLong(
-                                (Configuration each) -> each.position().term())
-                        .thenComparingLong(each -> each.position().index()))
-                .forEach(each -> each.members().forEach(member -> contacts.put(member.id(), member)));
+        List<Configuration> oldestFirst = new ArrayList<>(known);
+        oldestFirst.sort((one, other) -> one.isNewerThan(other) ? 1 : other.isNewerThan(one) ? -1 : 0);
+        oldestFirst.forEach(each -> each.members().forEach(member -> contacts.put(member.id(), member)));
         contacts.keySet().removeIf(committed::hasRemoved);
         return new MemberView(current, committed, Collections.unmodifiableSortedMap(contacts), isRemoved);
     }

@@ -113,8 +113,10 @@ final class Rejoining {
         }
         answers.put(
                 peer, reply.configurations().isEmpty() ? List.of(node.parameters.founding()) : reply.configurations());
-        List<Configuration> inForce =
-                answers.values().stream().reduce(Rejoining::newer).orElseThrow();
+        List<Configuration> inForce = answers.get(peer);
+        for (List<Configuration> reported : answers.values()) {
+            inForce = newer(inForce, reported);
+        }
         inForce.forEach(node.members::addHint);
         Set<Integer> awaited = ConfigurationLog.everyone(inForce);
         awaited.remove(node.self());

@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.OldLease;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What this node answers those that stand for election (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
@@ -43,15 +44,13 @@ final class Voter {
                 && !node.isRejoining()
                 && request.term() > node.term()
                 && request.last().isAtLeastAsUpToDateAs(node.log.last());
-        // A rejoining node asks with an empty log, and must learn whom else it has to ask.
-        // The founding configuration is left out: the first change only adds learners or keeps its voters in the old
-        // half.
-        boolean reportsMembers = request.last().equals(EntryId.NONE);
-        List<Configuration> members = reportsMembers
-                ? node.members.inForce().stream()
-                        .filter(each -> !each.isFounding())
-                        .toList()
-                : List.of();
+        List<Configuration> members = new ArrayList<>();
+        if (request.last().equals(EntryId.NONE)) {
+            // A rejoining node asks like this, and must learn whom else to ask. The first change still lists all
+            // founding voters.
+            members.addAll(node.members.inForce());
+            members.removeIf(Configuration::isFounding);
+        }
         node.send(
                 from,
                 new Message.RequestVoteReply(

@@ -13,6 +13,7 @@ import io.tenure.client.TenureException;
 import io.tenure.client.Transaction;
 import io.tenure.client.Versioned;
 import io.tenure.client.WriteResult;
+import io.tenure.client.members.MemberChange;
 import io.tenure.config.Settings;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.wal.JournalCheck;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,6 +156,42 @@ final class OperationsTest {
         assertThat(client.delete("name3", Condition.hasRevision("name3", switchIndex))
                         .changed())
                 .isTrue();
+    }
+
+    @Test
+    void aDirectoryOfFormat2StaysInItUntilTheMembersChange() throws IOException {
+        Files.createDirectories(file(""));
+        try (Stream<Path> files = Files.list(Path.of("src/test/resources/folders/096541bd"))) {
+            for (Path each : files.toList()) {
+                Files.copy(each, file(each.getFileName().toString()));
+            }
+        }
+        List<String> keys = List.of("early", "hits", "lock");
+        start("formatMax: 2\nsnapshots: {everyLogBytes: 1KiB}");
+        List<Versioned> before = client.getAll(keys);
+        assertThat(before)
+                .map(found -> found.value().orElseThrow() + " at " + found.revision())
+                .containsExactly("before the upgrade at 3", "43 at 12", "holder at 6");
+        MemberChange change = MemberChange.update(0).withRegion("eu");
+        assertThatThrownBy(() -> client.changeMembers(change))
+                .hasMessageContaining("needs storage format 3, which node 0 did not allow");
+        assertThat(nextSnapshot()).startsWith("tenure-snapshot 2\n");
+        assertThat(file("configuration.txt")).doesNotExist();
+        stop();
+
+        start("snapshots: {everyLogBytes: 1KiB}");
+        client.changeMembers(change);
+        assertThat(nextSnapshot()).startsWith("tenure-snapshot 3\n").contains("\nswitchIndex 3 ", ",region=eu,");
+        stop();
+
+        assertThat(JournalCheck.check(new FileDisk(), file("").toString()).problems())
+                .isEmpty();
+        assertThat(Files.readString(file("metadata.txt"))).contains("reads\\sformat\\s3");
+        start("");
+        assertThat(client.getAll(keys))
+                .map(Versioned::revision)
+                .isEqualTo(before.stream().map(Versioned::revision).toList());
+        assertThat(client.members().get(0).region()).isEqualTo("eu");
     }
 
     /** Writes until a snapshot has all that was written before. */

@@ -70,9 +70,9 @@ public final class LeaderLease {
     }
 
     private static long[] moved(long[] values, int[] oldSlots, long none) {
-        return Arrays.stream(oldSlots)
-                .mapToLong(old -> old < 0 ? none : values[old])
-                .toArray();
+        long[] moved = new long[oldSlots.length];
+        Arrays.setAll(moved, slot -> oldSlots[slot] < 0 ? none : values[oldSlots[slot]]);
+        return moved;
     }
 
     /** Number for a message that leaves now and asks for a promise of that length, or 0 for none. */

@@ -1,23 +1,12 @@
 package io.tenure.server.join;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.tenure.config.Settings;
-import io.tenure.protocol.AcceptHandshake;
-import io.tenure.protocol.FrameDecoder;
-import io.tenure.protocol.FrameEncoder;
 import io.tenure.protocol.HostPort;
-import io.tenure.protocol.Limits;
-import io.tenure.protocol.ProtocolVersion;
-import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.HelloReply;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.stage.Clock;
 import io.tenure.transport.ClientMemory;
-import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.client.RefusingPort;
 import java.net.BindException;
 
 /**
@@ -25,10 +14,8 @@ import java.net.BindException;
  * With {@code --auto}, the first node founds a cluster only if all others say so.
  */
 final class UnjoinedPort implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 64;
-
     private final Network network;
-    private final Listener listener;
+    private final RefusingPort listener;
     private final String clusterId;
     private volatile boolean hasFoundCluster;
 
@@ -58,33 +45,16 @@ final class UnjoinedPort implements AutoCloseable {
         hasFoundCluster = true;
     }
 
-    private Listener listen(Settings settings, HostPort address, String who) {
+    private RefusingPort listen(Settings settings, HostPort address, String who) {
         try {
-            return Listener.open(network, address, who, CONNECTIONS_MAX, this::accept);
+            return new RefusingPort(network, address, who, this::reason);
         } catch (BindException e) {
             throw AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
         }
     }
 
-    private void accept(Channel channel) {
-        FrameDecoder decoder = AcceptHandshake.newDecoder();
-        AcceptHandshake handshake = new AcceptHandshake(
-                decoder, hello -> refusal(), ClientRequest.parser(), 0, Limits.HANDSHAKE_MILLIS_MAX);
-        channel.pipeline().addLast(decoder, new FrameEncoder(), handshake, new ChannelInboundHandlerAdapter() {
-            @Override
-            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                ctx.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
-            }
-        });
-    }
-
-    private HelloReply refusal() {
-        return HelloReply.newBuilder()
-                .setProtocolVersion(ProtocolVersion.CURRENT)
-                .setClusterId(clusterId)
-                .setReason(
-                        hasFoundCluster ? "this node is joining cluster \"" + clusterId + '"' : neverJoined(clusterId))
-                .build();
+    private String reason() {
+        return hasFoundCluster ? "this node is joining cluster \"" + clusterId + '"' : neverJoined(clusterId);
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class NodeMetrics {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
             addLease(text, replica.published().lease.get(), replica.raftMeter());
-            List<Integer> voters = replica.cluster().members().current().voters();
+            List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
             addReads(text, replica.gateway().meter());

@@ -211,8 +211,9 @@ final class MainTest {
         assertThat(good.code).isZero();
         assertThat(good.err).isEmpty();
         assertThat(good.out)
-                .isEqualTo(data + ": entries 0, terms 0, bytes 0, last synced index 0\nlast entry: none\nnote: node 0 of"
-                        + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
+                .isEqualTo(
+                        data + ": entries 0, terms 0, bytes 0, last synced index 0\nlast entry: none\nnote: node 0 of"
+                                + " cluster 'test', boot 1, term -1, committed 0\ngood\n");
         assertThat(files(data)).isEqualTo(before);
 
         Ran parent = run(this::neverStarted, "verify", "--data", folder.toString());

@@ -1,0 +1,214 @@
+package io.tenure.server.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.members.MemberChange;
+import io.tenure.config.NewNodeSettings;
+import io.tenure.config.Settings;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.TenureNode;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.disk.ForwardingDisk;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.transport.FreePorts;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whole nodes in this JVM that join each other. */
+@Timeout(180)
+final class JoinerTest {
+    private static final int MACHINES = 4;
+
+    @TempDir
+    Path directory;
+
+    private final Map<Integer, TenureNode> running = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private List<Integer> ports;
+    private TenureClient client;
+
+    @BeforeEach
+    void findPorts() throws IOException {
+        ports = FreePorts.find(2 * MACHINES);
+        client = TenureClient.connect(
+                ClientOptions.of(clients(3).stream().map(HostPort::toString).collect(Collectors.joining(",")))
+                        .withTimeout(Duration.ofSeconds(60)));
+    }
+
+    @AfterEach
+    void stopAll() {
+        threads.shutdownNow();
+        client.close();
+        running.values().forEach(TenureNode::close);
+    }
+
+    @Test
+    void anOrchestratedClusterIsFoundedOnceAndReplacesALostDisk() throws Exception {
+        startAutomatically(0, 1, 2);
+        client.set("kept", "yes");
+        assertThat(voters()).containsExactly(0, 1, 2);
+
+        running.remove(0).close();
+        Files.move(dataDir(0), directory.resolve("lost"));
+        startAutomatically(0);
+        assertThat(voters())
+                .as("the first address does not found a second cluster")
+                .containsExactly(1, 2, 3);
+        assertThat(client.get("kept")).contains("yes");
+    }
+
+    @Test
+    void theFirstNodeFoundsNothingWhileAnotherIsSilentOrMayHaveJoined() throws Exception {
+        Settings second = settings(1, "test").provisional();
+        try (LeaderCalls calls = new LeaderCalls("test", List.of(second.self().client()))) {
+            assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+            assertThat(calls.allHaveNeverJoined()).as("it is silent").isFalse();
+            try (UnjoinedPort port = new UnjoinedPort(second, false)) {
+                assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+                assertThat(calls.allHaveNeverJoined()).isTrue();
+                port.onClusterFound();
+                assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+                assertThat(calls.allHaveNeverJoined())
+                        .as("it may have been registered")
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aJoinThatIsRepeatedAfterACrashGetsTheSameId() throws Exception {
+        found();
+        Disk failing = new ForwardingDisk(new FileDisk()) {
+            @Override
+            public Closeable lock(String folder) throws IOException {
+                throw new IOException("the power fails");
+            }
+        };
+        Joiner.Options options = new Joiner.Options(clients(1), List.of(), false);
+        assertThatThrownBy(() -> new Joiner(failing, settings(1, "test"), options).register())
+                .hasMessageContaining("the power fails");
+        assertThat(new Joiner(new FileDisk(), settings(1, "test"), options)
+                        .register()
+                        .nodeId())
+                .isEqualTo(1);
+        assertThat(client.members()).hasSize(2);
+        assertThat(dataDir(1).resolve("joining.txt")).doesNotExist();
+    }
+
+    @Test
+    void aNodeOfAnotherClusterIsRefusedAtOnce() throws Exception {
+        found();
+        Joiner joiner =
+                new Joiner(new FileDisk(), settings(1, "other"), new Joiner.Options(clients(1), List.of(), false));
+        assertThatThrownBy(joiner::register)
+                .isInstanceOf(JoinException.class)
+                .hasMessageContaining("belongs to cluster \"test\"");
+        assertThat(dataDir(1)).doesNotExist();
+    }
+
+    @Test
+    void aRemovedNodeNeverStartsAgain() throws Exception {
+        found();
+        Settings learner = new Joiner(
+                        new FileDisk(), settings(1, "test"), new Joiner.Options(clients(1), List.of(), false))
+                .register();
+        client.changeMembers(MemberChange.remove(1));
+        running.put(1, TenureNode.start(learner));
+        Path file = Path.of(learner.nodeFolder(), "configuration.txt");
+        ClusterWithPorts.await(
+                "the record of the removal", () -> Files.readString(file).contains("\nremoved\n"));
+        running.remove(1).close();
+        assertThatThrownBy(() -> TenureNode.start(learner)).hasMessageContaining("has been removed from the cluster");
+    }
+
+    /** Its settings list one member, and a node that is alone would simply start with its votes forgotten. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFounderThatLosesItsMetadataRejoins(boolean losesConfigurationFile) throws Exception {
+        startAutomatically(0, 1, 2);
+        running.remove(0).close();
+        Settings founder = settings(0, "test").as(0);
+        Path metadata = Path.of(founder.nodeFolder(), MetadataFiles.NAME);
+        for (String name : MetadataFiles.NAMES) {
+            Files.delete(metadata.resolveSibling(name));
+        }
+        if (losesConfigurationFile) {
+            Files.delete(metadata.resolveSibling("configuration.txt"));
+        }
+        running.put(0, TenureNode.start(founder));
+        ClusterWithPorts.await("new metadata", () -> Files.exists(metadata));
+        assertThat(Files.readString(metadata)).contains("\nrejoining true\n");
+    }
+
+    private void found() throws Exception {
+        running.put(0, TenureNode.start(settings(0, "test").as(0)));
+    }
+
+    private void startAutomatically(int... machines) throws Exception {
+        List<Future<?>> started = new ArrayList<>();
+        for (int machine : machines) {
+            Joiner joiner = new Joiner(
+                    new FileDisk(), settings(machine, "test"), new Joiner.Options(clients(3), List.of(), true));
+            started.add(threads.submit(() -> {
+                Settings settings = joiner.register();
+                running.put(machine, TenureNode.start(settings));
+                joiner.promote(settings);
+                return null;
+            }));
+        }
+        for (Future<?> each : started) {
+            each.get();
+        }
+    }
+
+    private List<Integer> voters() {
+        return client.members().stream()
+                .filter(member -> member.role() == io.tenure.client.members.Member.Role.VOTER)
+                .map(member -> member.id())
+                .toList();
+    }
+
+    private NewNodeSettings settings(int machine, String clusterId) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve(machine + ".yaml"),
+                "clusterId: " + clusterId + "\ndataDir: '" + dataDir(machine) + "'\n");
+        HostPort peer = new HostPort("127.0.0.1", ports.get(MACHINES + machine));
+        return new NewNodeSettings(
+                file.toString(),
+                new NewNodeSettings.Flags(peer, clients(MACHINES).get(machine), null, null));
+    }
+
+    private Path dataDir(int machine) {
+        return directory.resolve("data" + machine);
+    }
+
+    private List<HostPort> clients(int count) {
+        return ports.subList(0, count).stream()
+                .map(port -> new HostPort("127.0.0.1", port))
+                .toList();
+    }
+}
