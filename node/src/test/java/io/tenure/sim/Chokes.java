@@ -43,7 +43,7 @@ final class Chokes {
         }
         later();
         int leader = Nemesis.leaderOf(world);
-        int node = leader >= 0 && random.nextInt(3) > 0 ? leader : random.nextInt(scenario.nodes);
+        int node = leader >= 0 && random.nextInt(3) > 0 ? leader : world.anyInService(random);
         boolean out = random.nextInt(4) > 0;
         boolean all = random.nextBoolean();
         // A heartbeat has some 50 bytes; an entry more has as many again.
@@ -54,7 +54,7 @@ final class Chokes {
                         world.timeline().now(),
                         "frames of more than " + bytesMax + " bytes are lost " + (out ? "from" : "to") + " node " + node
                                 + (all ? "" : " on some ways") + " for " + nanos / MILLI + " ms");
-        for (int other = 0; other < scenario.nodes; other++) {
+        for (int other = 0; other < scenario.machines; other++) {
             if (other != node && (all || random.nextBoolean())) {
                 int from = out ? node : other;
                 int to = out ? other : node;

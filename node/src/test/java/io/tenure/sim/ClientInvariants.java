@@ -1,5 +1,6 @@
 package io.tenure.sim;
 
+import io.tenure.raft.Message;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import java.util.HashMap;
@@ -161,6 +162,14 @@ final class ClientInvariants {
                     node.raft.currentTerm(),
                     what,
                     published.term());
+            if (what instanceof Message.AppendEntry append
+                    && append.entries().stream().anyMatch(entry -> entry.configuration() != null)) {
+                Lease own = node.raft.lease();
+                require(
+                        node.validLease() == null || (own != null && published.endNanos() - own.endNanos() <= 0),
+                        "{} sends a configuration while readers see a longer lease than that configuration allows",
+                        node);
+            }
         }
     }
 }

@@ -15,8 +15,22 @@ final class Committed {
 
     private final List<Item> items = new ArrayList<>();
     private final Map<String, Long> indexByValue = new HashMap<>();
+    private final Rosters rosters;
     private final KeyModel model = new KeyModel();
     private final LineParser parser = new LineParser();
+
+    Committed(int founders) {
+        rosters = new Rosters(founders);
+    }
+
+    Rosters rosters() {
+        return rosters;
+    }
+
+    /** The newest committed configuration. */
+    Roster roster() {
+        return rosters.newest();
+    }
 
     long lastIndex() {
         return items.size();
@@ -44,6 +58,7 @@ final class Committed {
 
     void add(long term, long inTerm, Entry entry) {
         items.add(new Item(term, inTerm, entry));
+        rosters.onAppend(lastIndex(), entry);
         if (entry != null && entry.kind() == Entry.Kind.WRITE) {
             parser.parse(entry.bytes(), entry.offset(), entry.length());
             if (!SessionTag.isJudged(entry.session()) && parser.hasChange()) {

@@ -167,22 +167,19 @@ final class DurabilityInvariants {
                 return;
             }
             checked = commitIndex;
-            int holders = 0;
-            for (SimNode each : nodes) {
-                boolean same =
-                        each.log.lastIndex() >= commitIndex && each.log.term(commitIndex) == node.log.term(commitIndex);
-                boolean had = each.lostLog != null
-                        && each.lostStored >= commitIndex
-                        && each.lostLog.term(commitIndex) == node.log.term(commitIndex);
-                holders += had || (same && stored.isStored(each, commitIndex)) ? 1 : 0;
-            }
+            // A leader commits before it appends the final configuration in the same turn.
             require(
-                    holders > nodes.size() / 2,
-                    "{} calls entry {} committed, which is on {} of {} platters",
+                    node.rosterBeforeTurn.isQuorum(id -> holds(nodes.get(id), commitIndex, node.log.term(commitIndex))),
+                    "{} calls entry {} committed, which is not on the disks of a majority of {}",
                     node,
                     commitIndex,
-                    holders,
-                    nodes.size());
+                    node.rosterBeforeTurn);
+        }
+
+        private boolean holds(SimNode node, long index, long term) {
+            boolean same = node.log.lastIndex() >= index && node.log.term(index) == term;
+            boolean had = node.lostLog != null && node.lostStored >= index && node.lostLog.term(index) == term;
+            return had || (same && stored.isStored(node, index));
         }
     }
 

@@ -21,11 +21,16 @@ final class EndState {
     private static final long STATE_BYTES_MAX = 16 << 10;
 
     private final World world;
-    private final List<SimNode> nodes;
 
     EndState(World world) {
         this.world = world;
-        this.nodes = world.nodes();
+    }
+
+    /** The voters and learners of the committed configuration. */
+    private List<SimNode> members() {
+        return Roster.ids(world.witness().committed().roster().members()).stream()
+                .map(world.nodes()::get)
+                .toList();
     }
 
     /**
@@ -61,9 +66,9 @@ final class EndState {
         if (leader < 0) {
             return false;
         }
-        SimNode node = nodes.get(leader);
+        SimNode node = world.nodes().get(leader);
         long term = node.raft.currentTerm();
-        boolean isLatest = nodes.stream().allMatch(each -> !each.isAlive() || each.raft.currentTerm() <= term);
+        boolean isLatest = members().stream().allMatch(each -> !each.isAlive() || each.raft.currentTerm() <= term);
         return isLatest && node.validLease() != null && node.log.term(node.raft.commitIndex()) == term;
     }
 
@@ -76,7 +81,7 @@ final class EndState {
         long electionNanos = MILLI * electionMillisMax();
         long leaseNanos = MILLI * leaseMillisMax();
         // Of one or two members a single one that still stands still is too many.
-        if (!isWhole() || nodes.size() < 3) {
+        if (!isWhole() || world.witness().committed().roster().votersMin() < 3) {
             return 4 * electionNanos + 2 * leaseNanos + 2000 * MILLI;
         }
         long roundTripNanos = MILLI * ROUND_TRIP_MILLIS + 3 * DiskPace.forceNanosMax(scenario.forceNanosMedian);
@@ -86,7 +91,7 @@ final class EndState {
     /** With adaptive timing, more than it is now: it may grow for as long as answers are late that were asked for before. */
     private long electionMillisMax() {
         long max = world.scenario().electionMillisMax;
-        for (SimNode node : nodes) {
+        for (SimNode node : members()) {
             max = node.isAlive() ? Math.max(max, 2 * node.raft.timing().electionTimeoutMaxNanos() / MILLI) : max;
         }
         return world.scenario().isAdaptive() ? max : world.scenario().electionMillisMax;
@@ -94,15 +99,17 @@ final class EndState {
 
     private long leaseMillisMax() {
         long max = 0;
-        for (SimNode node : nodes) {
+        for (SimNode node : members()) {
             max = node.isAlive() ? Math.max(max, 2 * node.raft.timing().leaseMillis()) : max;
         }
         return world.scenario().isAdaptive() ? max : world.scenario().leaseMillisMax();
     }
 
     private boolean isWhole() {
-        boolean whole = world.rot().isOver() && !world.forgetting().isUnderWay();
-        for (SimNode node : nodes) {
+        boolean whole = world.rot().isOver()
+                && !world.forgetting().isUnderWay()
+                && world.operators().left() == null;
+        for (SimNode node : members()) {
             SimProcess process = world.process(node.id);
             whole &= process != null && !process.isRepairing() && !(process.isServing() && node.raft.isRejoining());
         }
@@ -114,6 +121,9 @@ final class EndState {
         long allowed = Math.max(SimClient.IDLE_NANOS_MAX, recoveryNanosMax());
         if (!world.runUntil(() -> left() == null, allowed)) {
             world.rot().check();
+            if (world.operators().left() != null) {
+                throw new Violation("ChangesComplete", world.operators().left());
+            }
             check();
             throw new Violation(
                     "AllRecover", "not over " + allowed / MILLI + " ms after the last new request: " + left());
@@ -151,7 +161,10 @@ final class EndState {
         if (world.forgetting().isUnderWay()) {
             return world.forgetting().toString();
         }
-        for (SimNode node : nodes) {
+        if (world.operators().left() != null) {
+            return world.operators().left();
+        }
+        for (SimNode node : members()) {
             String left = left(node);
             if (left != null) {
                 return node + left;
@@ -168,15 +181,16 @@ final class EndState {
                     : process.isRepairing() ? " repairs itself" : " does not take part";
         }
         long last = node.raft.log().lastIndex();
+        SimNode first = members().get(0);
         if (node.raft.isRejoining()) {
             return " rejoins";
         }
         if (!node.store.deadlines().due(node.raft.timeMillis(), null, 1).isEmpty()) {
             return " has keys that are overdue";
         }
-        if (last != nodes.get(0).log.lastIndex() || node.raft.durableIndex() != last) {
-            return " has " + last + " entries, " + node.raft.durableIndex() + " of them on its disk, and "
-                    + nodes.get(0) + " has " + nodes.get(0).log.lastIndex();
+        if (last != first.log.lastIndex() || node.raft.durableIndex() != last) {
+            return " has " + last + " entries, " + node.raft.durableIndex() + " of them on its disk, and " + first
+                    + " has " + first.log.lastIndex();
         }
         return node.raft.commitIndex() == last && node.store.appliedIndex() == last
                 ? null
@@ -186,14 +200,14 @@ final class EndState {
 
     private void check() {
         byte[] first = null;
-        for (SimNode node : nodes) {
+        for (SimNode node : members()) {
             byte[] text = text(node);
             if (first == null) {
                 first = text;
             } else if (!isEnd(first, text) && !isEnd(text, first)) {
                 throw new Violation(
                         "LogsConverge",
-                        "the logs of " + nodes.get(0) + " and " + node + " differ, at byte "
+                        "the logs of " + members().get(0) + " and " + node + " differ, at byte "
                                 + Arrays.mismatch(first, text) + " of " + first.length + " and " + text.length);
             }
         }

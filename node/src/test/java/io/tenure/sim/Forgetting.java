@@ -71,6 +71,22 @@ final class Forgetting {
         return stage != Stage.NONE;
     }
 
+    boolean isOn(int node) {
+        return isUnderWay() && node == forgetful;
+    }
+
+    boolean isAnyUnaware() {
+        return stage == Stage.UNAWARE;
+    }
+
+    /** The node is switched off for good, so it need not rejoin. */
+    void onRetired(int node) {
+        if (isOn(node)) {
+            stage = Stage.NONE;
+            forgetful = NOBODY;
+        }
+    }
+
     /** Whether the node may not start now. */
     boolean holds(int node) {
         return node == forgetful && stage == Stage.IN_REPAIR;
@@ -99,12 +115,16 @@ final class Forgetting {
         switch (random.nextInt(5)) {
             case 0 -> loseFolder(id, downNanos);
             case 1 -> {
-                if (isKnownToAll(node, number(INCARNATION, node), 0)) {
+                if (id < world.scenario().nodes
+                        && !mayLeadAlone(node)
+                        && isKnownToAll(node, number(INCARNATION, node), 0)) {
                     lose(node, null, Stage.UNAWARE, downNanos, "loses its folder, and nobody minds");
                 }
             }
             case 2 -> {
-                if (copy != null && isKnownToAll(node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1)) {
+                if (copy != null
+                        && !mayLeadAlone(node)
+                        && isKnownToAll(node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1)) {
                     lose(node, copy, Stage.UNAWARE, downNanos, "gets an older copy of its folder back");
                 }
             }
@@ -121,6 +141,12 @@ final class Forgetting {
                 new BitRot(node, random).turnBitsOfMetadata();
             }
         }
+    }
+
+    /** Nobody could refuse a node that goes back to a time when it was the only voter. */
+    private boolean mayLeadAlone(SimNode node) {
+        return world.witness().committed().rosters().all().stream()
+                .anyMatch(roster -> roster.isQuorum(id -> id == node.id));
     }
 
     /** A node loses power and its folder, and rejoins at once. */
@@ -160,7 +186,7 @@ final class Forgetting {
     /** Whether every other node will know, whatever happens to it, that this folder has been at least that often started. */
     private boolean isKnownToAll(SimNode node, long incarnation, long bootCount) {
         for (SimNode other : world.nodes()) {
-            if (other == node) {
+            if (other == node || other.presence != SimNode.Presence.IN_SERVICE) {
                 continue;
             }
             for (String name : new String[] {"metadata.txt", "metadata.copy.txt"}) {
@@ -252,6 +278,9 @@ final class Forgetting {
         world.timeline().at(node.disk.endNanos(), () -> {
             isBeingMade = false;
             node.disk.onProcessDeath();
+            if (!isOn(node.id)) {
+                return;
+            }
             world.witness().forgot(node);
             stage = Stage.REJOINING;
             tell(node + " rejoins");

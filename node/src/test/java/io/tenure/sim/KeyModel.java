@@ -45,8 +45,9 @@ final class KeyModel {
         while (words.size() > 1) {
             String verb = words.remove();
             if (verb.equals("FORMAT")) {
-                switchIndex = index;
-                words.remove();
+                switchIndex = words.remove().equals("2") ? index : switchIndex;
+            } else if (verb.equals("MEMBERS")) {
+                return;
             } else if (!verb.equals("TXN") && !verb.equals("NO-OP")) {
                 ByteString key = unescape(words.remove());
                 KeyVersion after = after(verb, words, at(key, index), index);

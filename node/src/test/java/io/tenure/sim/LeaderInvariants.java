@@ -116,13 +116,11 @@ final class LeaderInvariants {
     static final class LeaderStepsDown extends Invariant {
         private static final long SLACK_NANOS = 10_000_000;
 
-        private final int nodes;
         private final long[] ledTerm;
         private final long[] askedSince;
         private final long[][] answered;
 
         LeaderStepsDown(int nodes) {
-            this.nodes = nodes;
             this.ledTerm = new long[nodes];
             this.askedSince = new long[nodes];
             this.answered = new long[nodes][nodes];
@@ -154,20 +152,18 @@ final class LeaderInvariants {
         @Override
         void onTurn(SimNode node, long firstChanged) {
             boolean leads = node.raft.role() == Role.LEADER && node.raft.currentTerm() == ledTerm[node.id];
-            if (!leads || nodes == 1 || node.pausedInTurn) {
+            if (!leads || node.pausedInTurn) {
                 return;
             }
             long now = node.clock.nanoTime();
             answered[node.id][node.id] = now;
-            long[] sorted = answered[node.id].clone();
-            Arrays.sort(sorted);
-            long majority = sorted[(nodes - 1) / 2];
+
             long allowed = (long) (node.raft.timing().leaseMillis() * NANOS_PER_MILLI)
                     + node.raft.timing().heartbeatNanos()
                     + SLACK_NANOS;
-            if (now - majority > allowed) {
-                throw broken(node + " still leads term " + ledTerm[node.id] + ", " + millis((double) (now - majority))
-                        + " after a majority answered");
+            if (!node.rosterBeforeTurn.isQuorum(voter -> now - answered[node.id][voter] <= allowed)) {
+                throw broken(node + " still leads term " + ledTerm[node.id] + ", though no majority of "
+                        + node.rosterBeforeTurn + " has answered for " + millis((double) allowed));
             }
         }
     }

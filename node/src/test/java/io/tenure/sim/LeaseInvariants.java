@@ -91,6 +91,7 @@ final class LeaseInvariants {
         void onTurn(SimNode node, long firstChanged) {
             Lease lease = node.validLease();
             boolean known = lease != null
+                    && node.roster().equals(node.rosterBeforeTurn)
                     && lease.term() == checkedTerm[node.id]
                     && lease.epoch() == checkedEpoch[node.id]
                     && lease.endNanos() - checkedEnd[node.id] <= 0;
@@ -101,18 +102,13 @@ final class LeaseInvariants {
             checkedEpoch[node.id] = lease.epoch();
             checkedEnd[node.id] = lease.endNanos();
             double endReal = endReal(node, lease, timeline.now());
-            int backing = 1;
-            for (int voter = 0; voter < promises.nodes(); voter++) {
-                backing += voter != node.id && promises.untilReal(voter, node.id) >= endReal ? 1 : 0;
-            }
             require(
-                    backing > promises.nodes() / 2,
-                    "the lease of {} in term {} may last {} from now; only {} of {} have promised as much: {}",
+                    node.roster().isQuorum(voter -> voter == node.id || promises.untilReal(voter, node.id) >= endReal),
+                    "the lease of {} in term {} may last {} from now; no majority of {} has promised as much: {}",
                     node,
                     lease.term(),
                     words(() -> millis(endReal - timeline.now())),
-                    backing,
-                    promises.nodes(),
+                    node.roster(),
                     words(() -> promised(node.id)));
         }
 

@@ -44,7 +44,7 @@ final class Moves {
         if (leader < 0) {
             return;
         }
-        int target = random.nextInt(4) == 0 ? Input.Transfer.ANY : random.nextInt(scenario.nodes);
+        int target = random.nextInt(4) == 0 ? Input.Transfer.ANY : world.anyInService(random);
         switch (random.nextInt(9)) {
             case 0 -> {
                 int client = random.nextInt(scenario.clients);
@@ -72,7 +72,7 @@ final class Moves {
 
     /** Some believe that the leader's process is gone, which is not so. */
     private void hint(int leader) {
-        for (int id = 0; id < scenario.nodes; id++) {
+        for (int id = 0; id < scenario.machines; id++) {
             if (id != leader && world.process(id) != null && random.nextInt(4) > 0) {
                 tell("node " + id + " takes node " + leader + " for dead");
                 world.process(id).tell(new Input.PeerGone(leader));

@@ -42,6 +42,36 @@ final class Nemesis {
         ended = true;
     }
 
+    /** A leader is about to send a new configuration. It reaches only some members, or the leader fails soon after. */
+    void onChange(int leader) {
+        if (ended || random.nextInt(3) > 0) {
+            return;
+        }
+        long delay = random.nextLong(10 * MILLI);
+        switch (random.nextInt(5)) {
+            case 0 -> isolate(leader);
+            case 1 -> after(delay, () -> crash(leader));
+            case 2 -> after(delay, () -> chaseLeaders(leader));
+            case 3 -> withholdPromises();
+            default -> {
+                tell("the new configuration reaches only some members");
+                othersInRandomOrder(leader).stream()
+                        .filter(other -> random.nextInt(3) > 0)
+                        .forEach(other -> network.cut(leader, other));
+                after(delay, () -> crash(leader));
+            }
+        }
+        after(MILLI * random.nextInt(4 * scenario.electionMillisMax), this::mend);
+    }
+
+    private void withholdPromises() {
+        int nodes = random.nextBoolean() ? (1 << scenario.machines) - 1 : random.nextInt(1 << scenario.machines);
+        long nanos = MILLI * (1 + random.nextInt(3 * scenario.electionMillisMax));
+        tell("nodes " + Roster.ids(nodes) + " promise nothing for " + nanos / MILLI + " ms");
+        world.post().askNoPromisesOf(nodes);
+        after(nanos, () -> world.post().askNoPromisesOf(0));
+    }
+
     private void strike() {
         if (ended) {
             return;
@@ -52,7 +82,10 @@ final class Nemesis {
             aim(leader);
             return;
         }
-        int target = leader >= 0 && random.nextBoolean() ? leader : random.nextInt(scenario.nodes);
+        int target = leader >= 0 && random.nextBoolean() ? leader : world.anyInService(random);
+        if (random.nextInt(30) == 0) {
+            withholdPromises();
+        }
         switch (random.nextInt(16)) {
             case 0, 1, 2 -> mend();
             case 3 -> isolate(target);
@@ -77,16 +110,15 @@ final class Nemesis {
         }
         world.timeline().in((long) (-Math.log(1 - fills.nextDouble()) * scenario.fillNanosMean), this::fillDisks);
         int leader = leader();
+        List<Integer> ids = world.inService();
         int sides = switch (fills.nextInt(4)) {
-            case 0 -> leader < 0 ? 1 : 1 << leader;
-            case 1 -> 1 << fills.nextInt(scenario.nodes);
-            case 2 -> fills.nextInt(1, 1 << scenario.nodes);
-            default -> (1 << scenario.nodes) - 1;
+            case 0 -> 1 << Math.max(0, ids.indexOf(leader));
+            case 1 -> 1 << fills.nextInt(ids.size());
+            case 2 -> fills.nextInt(1, 1 << ids.size());
+            default -> (1 << ids.size()) - 1;
         };
-        for (int id = 0; id < scenario.nodes; id++) {
-            if ((sides >> id & 1) != 0) {
-                fillDisk(world.nodes().get(id).disk, id);
-            }
+        for (int place : Roster.ids(sides)) {
+            fillDisk(world.nodes().get(ids.get(place)).disk, ids.get(place));
         }
     }
 
@@ -106,7 +138,7 @@ final class Nemesis {
     /** The lease schedules of lease_sim.py: what a random schedule hits only now and then. */
     private void aim(int leader) {
         List<Integer> others = othersInRandomOrder(leader);
-        int majority = scenario.nodes / 2 + 1;
+
         network.mendAll();
         if (random.nextInt(5) < 2) {
             chaseLeaders(leader);
@@ -114,9 +146,13 @@ final class Nemesis {
         }
         // Cut to a bare majority; then either isolated, or the voters that promised bounce.
         tell("node " + leader + " keeps only the bare majority");
-        List<Integer> kept = others.subList(0, majority - 1);
-        for (int other : others.subList(majority - 1, others.size())) {
-            network.part(leader, other);
+        List<Integer> kept = new ArrayList<>(others);
+        Roster roster = world.nodes().get(leader).roster();
+        for (int other : others) {
+            if (roster.isQuorum(id -> id == leader || (id != other && kept.contains(id)))) {
+                kept.remove((Integer) other);
+                network.part(leader, other);
+            }
         }
         long delay = MILLI * (scenario.electionMillisMin / 4 + random.nextInt(scenario.electionMillisMin));
         if (random.nextBoolean()) {
@@ -143,7 +179,7 @@ final class Nemesis {
                     network.mendAll();
                     isolate(next);
                     if (random.nextBoolean()) {
-                        network.part(leader, random.nextInt(scenario.nodes));
+                        network.part(leader, world.anyInService(random));
                     }
                 }
             });
@@ -164,7 +200,7 @@ final class Nemesis {
         network.mendAll();
         boolean out = random.nextBoolean();
         tell("node " + node + (out ? " is not heard" : " hears nothing"));
-        for (int other = 0; other < scenario.nodes; other++) {
+        for (int other = 0; other < scenario.machines; other++) {
             if (other != node && random.nextInt(10) > 0) {
                 network.cut(out ? node : other, out ? other : node);
             }
@@ -173,8 +209,8 @@ final class Nemesis {
 
     private void cutSome() {
         tell("some ways are cut");
-        for (int from = 0; from < scenario.nodes; from++) {
-            for (int to = 0; to < scenario.nodes; to++) {
+        for (int from = 0; from < scenario.machines; from++) {
+            for (int to = 0; to < scenario.machines; to++) {
                 if (from != to && random.nextInt(10) < 3) {
                     network.cut(from, to);
                 }
@@ -184,9 +220,9 @@ final class Nemesis {
 
     private void split() {
         network.mendAll();
-        int sides = 1 + random.nextInt(Math.max(1, (1 << scenario.nodes) - 2));
+        int sides = 1 + random.nextInt(Math.max(1, (1 << scenario.machines) - 2));
         tell("the network is split: " + Integer.toBinaryString(sides));
-        for (int a = 0; a < scenario.nodes; a++) {
+        for (int a = 0; a < scenario.machines; a++) {
             for (int b = 0; b < a; b++) {
                 if ((sides >> a & 1) != (sides >> b & 1)) {
                     network.part(a, b);
@@ -266,7 +302,7 @@ final class Nemesis {
     private void rarely(int target) {
         int deed = random.nextInt(10);
         // What a lone member loses is lost; and of two, one that has forgotten is not let in by a majority of others.
-        if (scenario.nodes < (deed >= 7 ? 3 : deed >= 3 ? 2 : 1)) {
+        if (deed >= 3 && !world.operators().toleratesDamage()) {
             return;
         }
         switch (deed) {
@@ -275,13 +311,14 @@ final class Nemesis {
             case 7, 8, 9 -> world.forgetting().strike(target, drawDowntime());
             case 0 -> {
                 tell("everything loses power");
-                for (int id = 0; id < scenario.nodes; id++) {
+                for (int id = 0; id < scenario.machines; id++) {
                     world.crash(id, true, random.nextLong(100 * MILLI));
                 }
             }
             case 1 -> world.stop(target, drawDowntime());
             default -> {
-                for (int id : othersInRandomOrder(target).subList(0, scenario.nodes / 2)) {
+                for (int id :
+                        othersInRandomOrder(target).subList(0, world.inService().size() / 2)) {
                     crash(id);
                 }
             }
@@ -318,19 +355,15 @@ final class Nemesis {
     }
 
     private List<Integer> othersInRandomOrder(int node) {
-        List<Integer> others = new ArrayList<>();
-        for (int id = 0; id < scenario.nodes; id++) {
-            if (id != node) {
-                others.add(id);
-            }
-        }
+        List<Integer> others = new ArrayList<>(world.inService());
+        others.remove((Integer) node);
         Collections.shuffle(others, new Random(random.nextLong()));
         return others;
     }
 
     /** Most isolations leave the clients their way to the node: those are who would read what is stale. */
     private int withClients() {
-        return random.nextInt(4) == 0 ? scenario.nodes + scenario.clients : scenario.nodes;
+        return random.nextInt(4) == 0 ? scenario.machines + scenario.clients : scenario.machines;
     }
 
     private void after(long nanos, Runnable deed) {

@@ -1,6 +1,7 @@
 package io.tenure.sim;
 
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * What a run amounted to.
@@ -12,6 +13,7 @@ import java.util.Locale;
  * @param repairs how often a node had peers mend its files
  * @param foundRunning how often a node came upon damage while it ran
  * @param forgotten how often a node forgot its votes, and what came of it
+ * @param changes the completed changes of members, by kind
  * @param ledNanos how long after the end of all faults a leader had committed an entry of its own, and a lease
  * @param recoveredNanos how long after the end of all faults the first write was acknowledged
  * @param digest the whole story in a number: equal for equal runs
@@ -35,6 +37,7 @@ record Report(
         int repairs,
         int foundRunning,
         Forgetting.Tally forgotten,
+        Map<Operators.Deed, Long> changes,
         long bytesLost,
         long ledNanos,
         long recoveredNanos,
@@ -46,7 +49,7 @@ record Report(
                 Locale.ROOT,
                 "seed %d: %d nodes, %d writes acknowledged, %d reads answered (%d by lease, %d of"
                         + " those before the leader's first commit), %d leaders elected, %d crashes,"
-                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
+                        + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, member changes %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
                 seed,
                 nodes,
                 writes,
@@ -62,6 +65,7 @@ record Report(
                 repairs,
                 foundRunning,
                 forgotten,
+                changes,
                 bytesLost,
                 ledNanos / 1e6,
                 recoveredNanos / 1e6,

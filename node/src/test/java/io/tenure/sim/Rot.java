@@ -75,7 +75,11 @@ final class Rot {
 
     /** Of two members one may hold an entry alone that nobody knows whether it was committed: then only a person can help. */
     private boolean mayTurn() {
-        return isOver() && !world.forgetting().isUnderWay() && world.nodes().size() > 2;
+        return isOver() && !world.forgetting().isUnderWay() && world.operators().toleratesDamage();
+    }
+
+    boolean isOn(int id) {
+        return node == id;
     }
 
     /** Whether nothing is rotten that was not found. */

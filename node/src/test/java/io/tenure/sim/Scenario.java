@@ -4,6 +4,7 @@ import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.raft.Parameters;
 import io.tenure.replica.Dependencies;
+import io.tenure.storage.entry.Format;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -29,13 +30,35 @@ final class Scenario {
     /** What fits the longest round trip that nodes plan for. */
     private static final long ADAPTIVE_LEASE_MILLIS_MAX = 4000;
 
+    private static final int SPARES = 6;
+
     private static final long MILLI = 1_000_000;
 
     /** How far off the usual time service may have a clock run, as chrony does by default. */
     private static final double SLEWED = 0.0834;
 
     final long seed;
+    /** The founding members. */
     final int nodes;
+
+    /** The founding members and the spare machines that may join. A machine's number is its node ID. */
+    final int machines;
+
+    /** When the operators begin to change members; {@link Timeline#NEVER} if they never do. */
+    long changesFromNanos = Timeline.NEVER;
+
+    /** Mean time between two of their commands. */
+    long changeNanosMean;
+
+    /** The founding member that is never upgraded, and cannot read newer formats; -1 if there is none. */
+    int oldRelease = -1;
+
+    /** The format that it and {@link #lateUpgrade} allow. */
+    private int oldFormat = Format.FIRST;
+
+    /** Whether a joiner's settings list all nodes before it, or only itself. */
+    private boolean hasAddressBook;
+
     final int clients;
     final int keys;
     /** The bound that nodes are told. */
@@ -100,21 +123,29 @@ final class Scenario {
 
     /** Draws a scenario; {@code nodes} is 0 to draw that, too. */
     Scenario(long seed, int nodes, RandomGenerator random) {
+        this(seed, nodes, new SplittableRandom(seed ^ 0x5350_4152).nextInt(6) == 0 ? 0 : SPARES, random);
+        if (machines > this.nodes) {
+            drawChanges(new SplittableRandom(seed ^ 0x4348_414e));
+        }
+    }
+
+    private Scenario(long seed, int nodes, int spares, RandomGenerator random) {
         this.seed = seed;
         this.nodes = nodes > 0 ? nodes : NODES[random.nextInt(NODES.length)];
+        machines = this.nodes + spares;
         clients = 3 + random.nextInt(4);
         keys = 2 + random.nextInt(4);
         clockDrift = drawDrift(random);
         usesWholeDrift = random.nextInt(4) == 0;
         clockDriftReal = clockDrift;
-        clockRates = new double[this.nodes];
+        clockRates = new double[machines];
         electionMillisMin = 60 + random.nextInt(120);
         electionMillisMax = electionMillisMin + 40 + random.nextInt(electionMillisMin);
         heartbeatMillis = Math.max(5, electionMillisMin / (4 + random.nextInt(6)));
-        leaseMillis = new int[this.nodes];
+        leaseMillis = new int[machines];
         boolean mixed = random.nextInt(3) > 0;
         int common = Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift);
-        for (int i = 0; i < this.nodes; i++) {
+        for (int i = 0; i < machines; i++) {
             clockRates[i] = drawRate(random, clockDrift);
             leaseMillis[i] = mixed ? Habits.drawLease(random, heartbeatMillis, electionMillisMin, clockDrift) : common;
         }
@@ -130,15 +161,15 @@ final class Scenario {
         // Drawn apart: all else stays as the seed drew it before there were full disks.
         RandomGenerator apart = new SplittableRandom(~seed);
         fillNanosMean = apart.nextInt(3) == 0 ? MILLI * (400 + apart.nextInt(3000)) : 0;
-        adaptive = new boolean[this.nodes];
+        adaptive = new boolean[machines];
         boolean anyAdaptive = apart.nextInt(3) == 0;
         boolean allAdaptive = apart.nextBoolean();
-        for (int i = 0; i < this.nodes; i++) {
+        for (int i = 0; i < machines; i++) {
             adaptive[i] = anyAdaptive && (allAdaptive || apart.nextBoolean());
         }
-        memoryBytes = new long[this.nodes];
+        memoryBytes = new long[machines];
         drawMemory(new SplittableRandom(seed ^ 0x4d45_4d4f));
-        priorities = new int[this.nodes];
+        priorities = new int[machines];
         transactionsFromNanos = apart.nextInt(5) == 0 ? Timeline.NEVER : MILLI * apart.nextInt(6000);
         lateUpgrade = apart.nextInt(4) == 0 ? apart.nextInt(this.nodes) : -1;
         limits = Habits.drawLimits(random, clients);
@@ -153,10 +184,25 @@ final class Scenario {
         placement = drawPlacement(new SplittableRandom(seed ^ 0x504c_4143));
     }
 
+    private void drawChanges(RandomGenerator random) {
+        changesFromNanos = MILLI * random.nextInt(4000);
+        changeNanosMean = MILLI * (60 + random.nextInt(300));
+        oldFormat = random.nextBoolean() ? Format.FIRST : Format.SECOND;
+        hasAddressBook = random.nextInt(3) == 0 || placement.contains("preferredRegion");
+        if (lateUpgrade >= 0 && nodes >= 3 && random.nextBoolean()) {
+            oldRelease = lateUpgrade;
+        }
+    }
+
+    /** Whether operators change the members by chance. */
+    boolean changesMembers() {
+        return changesFromNanos != Timeline.NEVER;
+    }
+
     /** Has the nodes differ, and each of them change from life to life. */
     private void drawHabits(RandomGenerator random) {
-        Habits[][] drawn = new Habits[nodes][];
-        for (int node = 0; node < nodes; node++) {
+        Habits[][] drawn = new Habits[machines][];
+        for (int node = 0; node < machines; node++) {
             drawn[node] = new Habits[1 + random.nextInt(3)];
             for (int life = 0; life < drawn[node].length; life++) {
                 String ownLimits = Habits.drawLimits(random, clients);
@@ -209,7 +255,12 @@ final class Scenario {
 
     /** Calm and plain, for a script that makes its own trouble: {@code lease} longer than several elections. */
     static Scenario calm(int nodes, int leaseMillis, String limits) {
-        Scenario calm = new Scenario(0, nodes, new SplittableRandom(nodes));
+        return calm(nodes, 0, leaseMillis, limits);
+    }
+
+    /** The same with spare machines, which the script may have join. */
+    static Scenario calm(int nodes, int spares, int leaseMillis, String limits) {
+        Scenario calm = new Scenario(0, nodes, spares, new SplittableRandom(nodes));
         Arrays.fill(calm.clockRates, 1);
         Arrays.fill(calm.leaseMillis, leaseMillis);
         Arrays.fill(calm.adaptive, false);
@@ -259,8 +310,8 @@ final class Scenario {
     /** Tells that node how far off its clock may run, and has it run at that rate. */
     Scenario clock(int node, double drift, double rate) {
         if (habits == null) {
-            Habits[][] plain = new Habits[nodes][];
-            for (int each = 0; each < nodes; each++) {
+            Habits[][] plain = new Habits[machines][];
+            for (int each = 0; each < machines; each++) {
                 plain[each] = new Habits[] {habits(each, 0)};
             }
             habits = plain;
@@ -277,7 +328,7 @@ final class Scenario {
         Habits first = habits(0, 0);
         limits = otherLimits;
         Habits[] lives = {first, habits(0, 0)};
-        habits = new Habits[nodes][];
+        habits = new Habits[machines][];
         Arrays.fill(habits, lives);
         return this;
     }
@@ -323,7 +374,7 @@ final class Scenario {
         clockDrift = 0.001;
         clockDriftReal = 0.3;
         habits = null;
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < machines; i++) {
             clockRates[i] = 1 + clockDriftReal * (random.nextBoolean() ? 1 : -1);
         }
         return this;
@@ -360,7 +411,7 @@ final class Scenario {
     /** No node ever asks for a longer lease. */
     long leaseMillisMax() {
         long max = isAdaptive() ? ADAPTIVE_LEASE_MILLIS_MAX : 0;
-        for (int node = 0; node < nodes; node++) {
+        for (int node = 0; node < machines; node++) {
             for (int life = 0; life < (habits == null ? 1 : habits[node].length); life++) {
                 max = Math.max(max, habits(node, life).leaseMillis());
             }
@@ -386,9 +437,10 @@ final class Scenario {
     /** The settings of a node for its next life, after so many, as a file would have them. */
     Settings settings(int node, int lives) {
         Habits own = habits(node, lives);
+        boolean isOld = node == oldRelease || (node == lateUpgrade && lives == 0);
         StringBuilder text = new StringBuilder();
         text.append("nodeId: ").append(node).append("\nclusterId: simulated\nmembers:\n");
-        for (int i = 0; i < nodes; i++) {
+        for (int i = node < nodes || hasAddressBook ? 0 : node; i < Math.max(nodes, node + 1); i++) {
             text.append("  - {id: " + i + ", peer: 'node" + i + ":7100', client: 'node" + i + ":7200', region: r"
                     + i % 2 + ", priority: " + priorities[i] + "}\n");
         }
@@ -397,7 +449,7 @@ final class Scenario {
         text.append("\nelectionTimeoutMillis: {min: " + own.electionMillisMin() + ", max: " + own.electionMillisMax()
                 + "}");
         text.append("\nadaptiveTiming: ").append(adaptive[node]);
-        text.append("\nformatMax: ").append(node == lateUpgrade && lives == 0 ? 1 : 2);
+        text.append("\nformatMax: ").append(isOld ? oldFormat : Format.LATEST);
         text.append("\nstrictLease: ").append(own.strictLease());
         text.append("\nclockDriftMax: ").append(own.clockDriftMax());
         text.append("\nlimits: {").append(own.limits()).append("}");
@@ -409,7 +461,9 @@ final class Scenario {
 
     @Override
     public String toString() {
-        return nodes + " nodes, " + clients + " clients on " + keys + " keys, drift " + clockDrift + " with rates "
+        return nodes + " nodes, " + (changesMembers() ? "changing members, " : "")
+                + (oldRelease >= 0 ? "node " + oldRelease + " is never upgraded, " : "") + clients + " clients on "
+                + keys + " keys, drift " + clockDrift + " with rates "
                 + Arrays.toString(clockRates) + ", heartbeat " + heartbeatMillis + ", election "
                 + electionMillisMin + ".." + electionMillisMax + ", leases " + Arrays.toString(leaseMillis)
                 + " ms" + (isAdaptive() ? ", adaptive " + Arrays.toString(adaptive) : "")
@@ -453,7 +507,7 @@ final class Scenario {
         if (random.nextBoolean()) {
             return "byLatency: false";
         }
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < machines; i++) {
             priorities[i] = random.nextInt(3);
         }
         boolean byLatency = random.nextBoolean();

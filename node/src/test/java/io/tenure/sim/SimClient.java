@@ -10,11 +10,13 @@ import io.tenure.history.Operation;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -64,6 +66,8 @@ final class SimClient {
     /** The newest version of each key that this client was told of. */
     private final Map<String, Long> seen = new TreeMap<>();
 
+    private final Map<Long, Consumer<Result>> memberRequests = new TreeMap<>();
+
     private Timeline.Event wake;
     private int writes;
     private int found;
@@ -79,6 +83,9 @@ final class SimClient {
             addresses.add("node" + node.id + ":7200");
         }
         logic = new RequestLogic(world.scenario().attemptNanos, addresses, random);
+        if (world.scenario().machines > world.scenario().nodes) {
+            logic.refreshMembers(now());
+        }
         transactions = new SimTransactions(world, this);
         watcher = new SimWatcher(world, this);
     }
@@ -259,6 +266,12 @@ final class SimClient {
         act();
     }
 
+    /** Sends one request about the members after a pause. */
+    void askAboutMembers(MembersRequest request, long pauseNanos, Consumer<Result> onResult) {
+        memberRequests.put(logic.members(now(), request, pauseNanos, now() + pauseNanos + 1000 * MILLI), onResult);
+        world.timeline().in(0, this::act);
+    }
+
     /** Has that node lead. */
     void transfer(int target) {
         long number = logic.transfer(now(), target, now() + drawPatience());
@@ -305,6 +318,10 @@ final class SimClient {
     private void complete(long number, Result result) {
         Open done = open.remove(number);
         world.story().mix(now(), number, id);
+        if (memberRequests.containsKey(number)) {
+            memberRequests.remove(number).accept(result);
+            return;
+        }
         if (transactions.complete(number, result) || watcher.complete(number, result)) {
             return;
         }
@@ -342,7 +359,9 @@ final class SimClient {
     }
 
     private void failed(Open done, Result.Failed failed) {
-        if (failed.failure() == Result.Failure.INVALID) {
+        boolean isTargetGone =
+                world.scenario().changesMembers() && failed.reason().startsWith("no such member");
+        if (failed.failure() == Result.Failure.INVALID && !isTargetGone) {
             throw new Violation("RequestsAreValid", failed.reason());
         }
         if (!done.isWrite) {

@@ -51,6 +51,10 @@ final class SimDisk {
         return mount;
     }
 
+    boolean isMounted() {
+        return mount != null;
+    }
+
     /** When all operations so far are done. */
     long endNanos() {
         return Math.max(cursor, timeline.now());

@@ -1,28 +1,61 @@
 package io.tenure.sim;
 
-import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
+import io.tenure.config.Settings;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.ConnectionRole;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.raft.Input;
+import io.tenure.raft.MemberView;
+import io.tenure.transport.HandshakeValidator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Handshakes of one life of a node. There are no connections between simulated nodes: who they are to each other is settled
- * when the first frame of a pair arrives, by the very code that production asks, and frames of those who are refused vanish.
+ * The handshakes of one life of a node, judged by the code that production uses. A connection is made when its first frame arrives, and
+ * frames of a node that is refused vanish. Where members may change, a node also dials its peers at intervals, because it may have
+ * nothing to send to those that must learn of it, or that must tell it of its removal.
  */
 final class SimDoor {
+    private static final long DIAL_NANOS = 50_000_000;
+
+    /** These refusals end once both nodes know the same configuration. */
+    private static final List<String> PASSING = List.of(
+            " is not a member", " has been removed", " in its settings, but ", "as soon as this node has recorded");
+
     private final World world;
+    private final SimProcess process;
     private final SimNode node;
     private final NodeIdentity self;
-    private final KnownPeers known;
+    private final Membership membership;
+    private final HandshakeValidator validator;
+
+    /** The lives of other nodes whose connections to this one were accepted, or refused for good. */
     private final Map<SimDoor, Boolean> admitted = new HashMap<>();
+
+    private Set<Integer> peers;
     private boolean open = true;
 
-    SimDoor(World world, SimNode node, NodeIdentity self, KnownPeers known) {
+    SimDoor(World world, SimProcess process, NodeIdentity self, KnownPeers known) {
         this.world = world;
-        this.node = node;
+        this.process = process;
+        this.node = process.node();
         this.self = self;
-        this.known = known;
+        Settings settings = node.settings;
+        membership = new Membership(
+                self,
+                settings.addresses(Settings.Member::peer),
+                known,
+                settings.memberIds(),
+                settings.source().fileName());
+        validator = new HandshakeValidator(self);
+        peers = membership.peers();
+        membership.onChange(this::updateConnections);
         node.incarnation = self.incarnation();
     }
 
@@ -30,9 +63,51 @@ final class SimDoor {
         return node.id;
     }
 
+    /** The process takes part from now on. */
+    void open() {
+        if (world.scenario().machines > world.scenario().nodes) {
+            world.timeline().in(0, this::dial);
+        }
+    }
+
     /** The process has died. */
     void close() {
         open = false;
+    }
+
+    /** Whether this node keeps a connection to that one. */
+    boolean dials(int peer) {
+        return peers.contains(peer);
+    }
+
+    void follow(MemberView members) {
+        membership.follow(members);
+    }
+
+    private void updateConnections() {
+        Set<Integer> before = peers;
+        peers = membership.peers();
+        admitted.keySet().removeIf(other -> membership.isRemoved(other.nodeId()));
+        for (int peer : before) {
+            if (!dials(peer) && world.process(peer) != null) {
+                world.process(peer).door().admitted.remove(this);
+            }
+        }
+    }
+
+    private void dial() {
+        if (!open) {
+            return;
+        }
+        world.timeline().in(DIAL_NANOS, this::dial);
+        for (int peer : peers) {
+            SimProcess other = world.process(peer);
+            boolean isReachable =
+                    !world.network().isCut(node.id, peer) && !world.network().isCut(peer, node.id);
+            if (other != null && isReachable && process.takesConnections() && other.takesConnections()) {
+                other.door().admits(this);
+            }
+        }
     }
 
     /** Whether frames of the other one are let in. A frame of a life that is over is, as long as its folder is the same. */
@@ -41,25 +116,56 @@ final class SimDoor {
             return false;
         }
         Boolean before = admitted.get(from);
-        if (before != null || !from.open) {
-            return before != null ? before : !isUnaware() && !from.isUnaware();
+        if (before != null) {
+            return before;
         }
-        String objection = known.admit(from.asPeer(), from.self.rejoining());
+        if (!from.open) {
+            return !isUnaware() && !from.isUnaware() && dials(from.nodeId());
+        }
+        return from.dials(node.id) && shakeHands(from);
+    }
+
+    private boolean shakeHands(SimDoor from) {
+        Hello hello = from.helloTo(node.id);
+        HelloReply reply =
+                validator.validatePeer(hello, membership, membership.known().revision());
+        String objection = reply.getReason();
+        if (reply.getAccepted()) {
+            membership.known().formats().onHandshake(from.nodeId(), hello.getFormatAllowed());
+            membership.onAdmitted(hello);
+            objection = from.validator.wrongWithReply(
+                    reply, node.id, from.membership, from.membership.known().revision());
+        } else if (from.membership.provesRemoval(reply)) {
+            from.process.tell(new Input.Removed());
+        }
         if (objection == null) {
-            objection = from.known.admit(asPeer(), self.rejoining());
-        }
-        if (known.isWaiting(from.asPeer()) || from.known.isWaiting(asPeer())) {
-            return false;
-        }
-        admitted.put(from, objection == null);
-        if (objection == null) {
-            known.formats().onHandshake(from.node.id, from.known.formats().own());
-            from.known.formats().onHandshake(node.id, known.formats().own());
+            admitted.put(from, true);
+            from.membership.known().formats().onHandshake(node.id, reply.getFormatAllowed());
             world.forgetting().onAdmitted(this, from);
-        } else {
+            if (world.scenario().machines > world.scenario().nodes) {
+                from.process.linkUp(node.id);
+            }
+        } else if (PASSING.stream().noneMatch(objection::contains)) {
+            admitted.put(from, false);
             world.forgetting().onRefused(this, from, objection);
         }
         return objection == null;
+    }
+
+    private Hello helloTo(int peer) {
+        return membership
+                .addTo(Hello.newBuilder())
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setRole(ConnectionRole.PEER)
+                .setClusterId(self.clusterId())
+                .setNodeId(self.nodeId())
+                .setIncarnation(self.incarnation())
+                .setBootCount(self.bootCount())
+                .setBootId(self.bootId())
+                .setRejoining(self.rejoining())
+                .setTargetNodeId(peer)
+                .setFormatAllowed(membership.known().formats().own())
+                .build();
     }
 
     private boolean isUnaware() {
@@ -68,11 +174,7 @@ final class SimDoor {
 
     /** A peer's log went back: its frames are let in no more, unless it knows. */
     void shutOut(int peer) {
-        known.shutOut(peer);
+        membership.known().shutOut(peer);
         admitted.keySet().removeIf(other -> other.nodeId() == peer);
-    }
-
-    private KnownPeer asPeer() {
-        return new KnownPeer(node.id, self.incarnation(), self.bootCount(), self.bootId());
     }
 }

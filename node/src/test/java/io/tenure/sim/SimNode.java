@@ -4,6 +4,7 @@ import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.raft.EntryId;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.Raft;
 import io.tenure.raft.lease.Lease;
@@ -21,7 +22,30 @@ final class SimNode {
     private static final Pattern ROLLED = Pattern.compile("logs-(\\d+)\\.txt");
     private static final Pattern WRITE = Pattern.compile("(?m)^write (\\d+)$");
 
+    /** Whether a machine is used. */
+    enum Presence {
+        /** It has not joined yet. */
+        SPARE,
+        IN_SERVICE,
+        /** It is switched off for good. */
+        RETIRED
+    }
+
     final int id;
+    Presence presence;
+
+    /** Whether a command has asked to remove or replace it. */
+    boolean isNamedForRemoval;
+
+    /** The configurations in {@link #log}. */
+    final Rosters rosters;
+
+    /** The newest of them before its latest turn. */
+    Roster rosterBeforeTurn;
+
+    /** The members as its process has published them. */
+    AtomicReference<MemberView> members;
+
     /** Of its latest life. */
     Settings settings;
 
@@ -65,8 +89,11 @@ final class SimNode {
     /** Whether the process was paused inside the turn that it is in, so that it acts on an old reading of its clock. */
     boolean pausedInTurn;
 
-    SimNode(int id, Settings settings, SimClock clock, SimDisk disk) {
+    SimNode(int id, int founders, Settings settings, SimClock clock, SimDisk disk) {
         this.id = id;
+        presence = id < founders ? Presence.IN_SERVICE : Presence.SPARE;
+        rosters = new Rosters(founders);
+        rosterBeforeTurn = rosters.newest();
         configure(settings);
         this.clock = clock;
         this.disk = disk;
@@ -145,6 +172,11 @@ final class SimNode {
         CRC32C crc = new CRC32C();
         crc.update(metadata.substring(0, Math.max(0, at)).getBytes(StandardCharsets.UTF_8));
         return at > 0 && metadata.substring(at).equals(String.format("%s%08x\n", CHECKSUM, crc.getValue()));
+    }
+
+    /** The newest configuration in its log. */
+    Roster roster() {
+        return rosters.newest();
     }
 
     boolean isAlive() {

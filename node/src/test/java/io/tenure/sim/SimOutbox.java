@@ -1,6 +1,7 @@
 package io.tenure.sim;
 
 import io.tenure.cluster.PeerSender;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.transport.peer.PeerCodec;
@@ -30,6 +31,9 @@ final class SimOutbox implements PeerSender {
             world.leasePublishedFirst().onLeaving(process.node(), ofCore);
             world.witness().leaving(process.node(), ofCore);
         }
+        if (!door.dials(peer)) {
+            return false;
+        }
         sent.add(new Sent(peer, message));
         return world.post().isLinkUp(process.node().id, peer);
     }
@@ -37,6 +41,11 @@ final class SimOutbox implements PeerSender {
     @Override
     public void shutOut(int peer) {
         door.shutOut(peer);
+    }
+
+    @Override
+    public void follow(MemberView members) {
+        door.follow(members);
     }
 
     @Override
@@ -50,7 +59,8 @@ final class SimOutbox implements PeerSender {
                 world.witness().sent(node, each.to, ofCore);
             }
             world.story().tellMessage(world.timeline().now(), node.id, each.to, each.message);
-            world.post().carry(door, each.to, each.message, SimWire.bytesOf(codec.encode(each.message)));
+            PeerMessage message = world.post().onTheWire(each.to, each.message);
+            world.post().carry(door, each.to, message, SimWire.bytesOf(codec.encode(message)));
         }
         sent.clear();
     }

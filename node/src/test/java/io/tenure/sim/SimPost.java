@@ -1,7 +1,9 @@
 package io.tenure.sim;
 
 import io.tenure.raft.Input;
+import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
+import io.tenure.storage.entry.Format;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,6 +15,9 @@ final class SimPost {
     private final RandomGenerator random;
     private MessageFilter filter = (from, to, message) -> true;
     private boolean delaysLeaseTalk;
+
+    /** The nodes that are asked for no promises, as a bit mask. */
+    private int withoutPromises;
 
     SimPost(World world, RandomGenerator random) {
         this.world = world;
@@ -29,9 +34,45 @@ final class SimPost {
         delaysLeaseTalk = delays;
     }
 
+    /** These nodes, a bit mask, acknowledge entries but promise nothing, so that no promise hides a mistake in an election. */
+    void askNoPromisesOf(int nodes) {
+        withoutPromises = nodes;
+    }
+
+    /** The message as that node will get it. */
+    PeerMessage onTheWire(int to, PeerMessage message) {
+        return (withoutPromises >> to & 1) != 0 && message instanceof Message.AppendEntry append
+                ? new Message.AppendEntry(
+                        append.term(),
+                        append.prev(),
+                        append.entries(),
+                        append.leaderCommit(),
+                        0,
+                        append.leaseEpoch(),
+                        append.seq(),
+                        append.echo(),
+                        append.timeMillis())
+                : message;
+    }
+
+    /** A node sends an old release nothing of a newer format. */
+    private boolean isUnreadable(int to, PeerMessage message) {
+        if (to != world.scenario().oldRelease) {
+            return false;
+        }
+        int formatRead = world.nodes().get(to).settings.formatMax();
+        if (message instanceof Message.InstallSnapshot install
+                && install.chunk().offset() == 0) {
+            byte[] data = install.chunk().bytes();
+            return Format.ofSnapshot(data, 0, data.length) > formatRead;
+        }
+        return message instanceof Message.AppendEntry append
+                && append.entries().stream().anyMatch(entry -> Format.of(entry) > formatRead);
+    }
+
     /** Takes a frame from node to node. */
     void carry(SimDoor sender, int to, PeerMessage message, byte[] frame) {
-        if (!filter.passes(sender.nodeId(), to, message)) {
+        if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(to, message)) {
             return;
         }
         long addressee = world.nodes().get(to).incarnation;

@@ -138,6 +138,7 @@ final class SimProcess {
     /** Takes part from now on, or repairs itself. */
     void serve() {
         serving = true;
+        door.open();
         if (isRepairing()) {
             node.repairBegun = true;
             repairThread.start();
@@ -146,6 +147,7 @@ final class SimProcess {
         node.raft = replica.raft();
         node.lease = replica.published().lease;
         node.store = replica.store();
+        node.members = replica.published().members;
         world.witness().started(node);
         threads().forEach(SimThread::start);
     }
@@ -157,6 +159,15 @@ final class SimProcess {
     /** Whether frames of the other one get in; while it recovers, nobody is there. */
     boolean hears(SimDoor sender) {
         return alive && serving && door.admits(sender);
+    }
+
+    SimDoor door() {
+        return door;
+    }
+
+    /** Whether its peer port is open, and it responds there. */
+    boolean takesConnections() {
+        return serving && isRunnable();
     }
 
     SimClock clock() {
@@ -257,7 +268,9 @@ final class SimProcess {
 
     /** A link to a peer stands. */
     void linkUp(int peer) {
-        tell(new Input.LinkUp(peer));
+        if (door.dials(peer)) {
+            tell(new Input.LinkUp(peer));
+        }
     }
 
     /** Tells the core something that may be lost. */
@@ -317,6 +330,7 @@ final class SimProcess {
 
     private void afterRaftTurn() {
         world.witness().turned(node);
+        world.beforeSending(node);
         outbox.carryAll(true);
         node.pausedInTurn = false;
         world.onRaftTurn(node);
@@ -346,7 +360,7 @@ final class SimProcess {
     }
 
     private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, Consumer<Input> unused) {
-        door = new SimDoor(world, node, self, known);
+        door = new SimDoor(world, this, self, known);
         peers = newPeers;
         outbox = new SimOutbox(world, this, door, codec);
         return outbox;

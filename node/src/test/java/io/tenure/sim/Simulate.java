@@ -2,7 +2,9 @@ package io.tenure.sim;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Simulate {
     private static final String USAGE =
-            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1]"
+            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int STORY_LINES = 120;
     /** A run that is cut short has told how far it came. */
@@ -31,6 +33,7 @@ public final class Simulate {
     private int lines = STORY_LINES;
     private boolean messages;
     private boolean beyondBound;
+    private boolean keepsGoing;
 
     private Simulate() {}
 
@@ -70,6 +73,7 @@ public final class Simulate {
                 case "--threads" -> threads = (int) value;
                 case "--lines" -> lines = (int) value;
                 case "--messages" -> messages = value != 0;
+                case "--keep-going" -> keepsGoing = value != 0;
                 case "--beyond-bound" -> beyondBound = value != 0;
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
@@ -130,22 +134,25 @@ public final class Simulate {
     }
 
     private Simulation.Result work(AtomicLong next, AtomicBoolean stop, Summary summary) {
+        Simulation.Result firstBad = null;
         while (!stop.get()) {
             long seed = next.getAndIncrement();
             if (seed >= from + seeds) {
-                return null;
+                break;
             }
             Simulation.Result result = run(seed, new Story(0, false));
             if (!result.isGood()) {
-                stop.set(true);
-                return result;
+                stop.compareAndSet(false, !keepsGoing);
+                firstBad = firstBad == null ? result : firstBad;
+                System.err.println("seed " + seed + ": " + result.failure());
+                continue;
             }
             summary.add(result.report());
             if ((seed - from + 1) % PROGRESS_SEEDS == 0) {
                 System.err.println("seed " + seed + " is done");
             }
         }
-        return null;
+        return firstBad;
     }
 
     /** Sums over all runs. */
@@ -170,6 +177,8 @@ public final class Simulate {
         private long repairs;
         private long foundRunning;
         private Forgetting.Tally forgotten = new Forgetting.Tally(0, 0, 0);
+        private final Map<Operators.Deed, Long> changes = new EnumMap<>(Operators.Deed.class);
+        private long runsWithChanges;
         private long bytesLost;
         private long events;
         private long ledNanosMax;
@@ -196,6 +205,11 @@ public final class Simulate {
             repairs += report.repairs();
             foundRunning += report.foundRunning();
             forgotten = forgotten.plus(report.forgotten());
+            report.changes().forEach((deed, count) -> changes.merge(deed, count, Long::sum));
+            runsWithChanges += report.changes().containsKey(Operators.Deed.FROM_FORMAT_1)
+                            || report.changes().containsKey(Operators.Deed.FROM_FORMAT_2)
+                    ? 1
+                    : 0;
             bytesLost += report.bytesLost();
             events += report.events();
             ledNanosMax = Math.max(ledNanosMax, report.ledNanos());
@@ -210,6 +224,7 @@ public final class Simulate {
                             + " those before the leader's first commit), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost,"
+                            + " members changed in %d seeds %s,"
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
                     writes,
@@ -231,6 +246,8 @@ public final class Simulate {
                     foundRunning,
                     forgotten,
                     bytesLost,
+                    runsWithChanges,
+                    changes,
                     ledNanosMax / 1_000_000,
                     recoveredNanosMax / 1_000_000,
                     events,

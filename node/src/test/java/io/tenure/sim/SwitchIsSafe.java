@@ -39,18 +39,24 @@ final class SwitchIsSafe extends Invariant {
             Entry entry = node.log.entry(index);
             if (entry == null ? index == node.store.switchIndex() : Format.isSwitch(entry)) {
                 require(switchIndex[node.id] == 0, "{} has a second switch at {}", node, index);
-                require(
-                        nodes.stream().allMatch(each -> each.settings.formatMax() >= Format.SECOND),
-                        "{} has a switch that a member does not allow",
-                        node);
+                require(isAllowed(Format.SECOND), "{} has a switch that a member does not allow", node);
                 switchIndex[node.id] = index;
             }
+            require(
+                    entry == null || Format.upgradeOf(entry) != Format.THIRD || isAllowed(Format.THIRD),
+                    "{} has an upgrade to format 3 that a member does not allow",
+                    node);
             require(
                     entry == null || switchIndex[node.id] > 0 || Format.of(entry) == Format.FIRST,
                     "{} has {} before the switch",
                     node,
                     entry);
         }
+    }
+
+    /** The upgrade does not wait for a member that is to be removed. */
+    private boolean isAllowed(int format) {
+        return nodes.stream().allMatch(each -> each.settings.formatMax() >= format || each.isNamedForRemoval);
     }
 
     private void checkFolder(SimNode node) {

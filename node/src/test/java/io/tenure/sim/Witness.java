@@ -8,7 +8,8 @@ import java.util.List;
 /** Sees everything and shows it to every invariant. */
 final class Witness {
     private final List<Invariant> invariants = new ArrayList<>();
-    private final Committed committed = new Committed();
+    private final Committed committed;
+    private final MemberInvariants.ChangesAreAskedFor changes;
     private final RaftInvariants.ElectionSafety elections;
     private final LeaderInvariants.LimboGuard limbo;
     private final ClientInvariants.ReadsAreFresh reads;
@@ -16,7 +17,7 @@ final class Witness {
     private final ClientInvariants.SessionsGoForward sessions = new ClientInvariants.SessionsGoForward();
     private final StoreIsReplay state;
     private final NothingExpiresEarly expiry;
-    private final AnswersFitTheLog answers = new AnswersFitTheLog(committed);
+    private final AnswersFitTheLog answers;
     private final ReleaseOnlyAfterStop released;
     private final LeaseInvariants.LeaseCoversRead covered = new LeaseInvariants.LeaseCoversRead();
     private final DurableState durable;
@@ -35,6 +36,10 @@ final class Witness {
      */
     Witness(Timeline timeline, List<SimNode> nodes, boolean clocksKeepBound, boolean clockStops, double rateMax) {
         int count = nodes.size();
+        int founders = nodes.get(0).roster().nextId();
+        committed = new Committed(founders);
+        answers = new AnswersFitTheLog(committed);
+        changes = new MemberInvariants.ChangesAreAskedFor(committed);
         durable = new DurableState(count);
         this.nodes = nodes;
         releases = new KnownReleases(count);
@@ -50,11 +55,18 @@ final class Witness {
         votes = new DurabilityInvariants.VoteIsDurable(durable);
         invariants.add(votes);
         invariants.add(elections);
+        invariants.add(new MemberInvariants.ElectedByQuorum());
         invariants.add(new RaftInvariants.TermAndCommitMonotone(count));
         invariants.add(stored);
         invariants.add(new RaftInvariants.LogMatching());
         invariants.add(new RaftInvariants.OncePerLog(count));
         invariants.add(new RaftInvariants.LeaderAppendOnly(count));
+        invariants.add(new MemberInvariants.UsesNewestConfiguration());
+        invariants.add(new MemberInvariants.OneChangeAtATime());
+        invariants.add(new MemberInvariants.PromotionIsFresh(count));
+        invariants.add(new MemberInvariants.LeavingMemberGetsNothing());
+        invariants.add(new MemberInvariants.RemovalIsCommitted(committed));
+        invariants.add(changes);
         invariants.add(released);
         if (clocksKeepBound) {
             invariants.add(new LeaseInvariants.PromiseBacksClaim(timeline, promises));
@@ -67,7 +79,7 @@ final class Witness {
             invariants.add(new LeaseInvariants.LeaseDisjointFromCommit(nodes));
         }
         invariants.add(new LeaderInvariants.LeaderStepsDown(count));
-        invariants.add(new LeaderInvariants.NewClusterIsWhole(nodes));
+        invariants.add(new LeaderInvariants.NewClusterIsWhole(nodes.subList(0, founders)));
         invariants.add(new LeaderInvariants.LeaderCommits(nodes));
         invariants.add(new LeaderInvariants.LeaderHasDisk(count));
         invariants.add(new RaftInvariants.StateMachineSafety(count, committed));
@@ -92,6 +104,10 @@ final class Witness {
 
     ClientInvariants.ReadsAreFresh reads() {
         return reads;
+    }
+
+    MemberInvariants.ChangesAreAskedFor changes() {
+        return changes;
     }
 
     AnswersFitTheLog answers() {
@@ -124,6 +140,7 @@ final class Witness {
         node.wasCut = node.repairBegun && committed.contradicts(node.log, node.recoveredSame + 1);
         node.repairBegun = false;
         node.log = recovered;
+        node.rosters.update(recovered, 1, committed);
         node.base = node.raft.log().base();
         for (Invariant invariant : invariants) {
             invariant.onStart(node);
@@ -151,7 +168,7 @@ final class Witness {
     private long termReachedByOthers(SimNode node) {
         long reached = -1;
         for (SimNode other : nodes) {
-            if (other != node) {
+            if (other != node && !committed.roster().hasRemoved(other.id)) {
                 long running = other.raft == null ? -1 : other.raft.currentTerm();
                 long kept = durable.atLeastTerm(other, running + 1).term();
                 reached = Math.max(reached, Math.max(running, kept));
@@ -181,6 +198,8 @@ final class Witness {
             node.base = base;
         }
         long firstChanged = node.log.update(node.raft.log(), committed, node::logStartOffset);
+        node.rosterBeforeTurn = node.roster();
+        node.rosters.update(node.log, firstChanged, committed);
         for (Invariant invariant : invariants) {
             invariant.onTurn(node, firstChanged);
         }

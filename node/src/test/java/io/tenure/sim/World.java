@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Everything there is, under one clock and one seed: nodes, network, disks, clients, faults. A run is a time of trouble,
@@ -41,6 +42,11 @@ final class World {
     private final Rot rot;
     private final Forgetting forgetting;
     private final SimPost post;
+    private final Operators operators;
+
+    /** Null while a script makes the trouble. */
+    private Nemesis nemesis;
+
     private int crashes;
     private int repairs;
     private int refusals;
@@ -52,14 +58,15 @@ final class World {
         this.scenario = scenario;
         this.random = random;
         this.story = story;
-        network = new SimNetwork(timeline, random.split(), scenario.nodes + scenario.clients, scenario.weather);
+        network = new SimNetwork(timeline, random.split(), scenario.machines + scenario.clients, scenario.weather);
         network.moveAway(0, scenario.remoteNanos);
-        processes = new SimProcess[scenario.nodes];
-        roles = new Role[scenario.nodes];
-        for (int id = 0; id < scenario.nodes; id++) {
+        processes = new SimProcess[scenario.machines];
+        roles = new Role[scenario.machines];
+        for (int id = 0; id < scenario.machines; id++) {
             SimClock clock = new SimClock(timeline, scenario.clockRates[id], random.nextLong(1L << 50));
             DiskPace pace = new DiskPace(random.split(), scenario.forceNanosMedian, scenario.slowForceShare);
-            nodes.add(new SimNode(id, scenario.settings(id, 0), clock, new SimDisk(timeline, random.split(), pace)));
+            nodes.add(new SimNode(
+                    id, scenario.nodes, scenario.settings(id, 0), clock, new SimDisk(timeline, random.split(), pace)));
             nodes.get(id).room = scenario.memory(id);
         }
         rot = new Rot(this, random.split());
@@ -74,6 +81,7 @@ final class World {
         for (int id = 0; id < scenario.clients; id++) {
             clients.add(new SimClient(this, id, random.split()));
         }
+        operators = new Operators(this, new SplittableRandom(scenario.seed ^ 0x4f50_4552));
     }
 
     /** Runs the scenario with faults drawn from the seed. */
@@ -88,12 +96,13 @@ final class World {
             clients.forEach(client -> timeline.in(scenario.transactionsFromNanos, client.transactions()::begin));
         }
         clients.subList(0, 2).forEach(client -> timeline.in(100 * MILLI, client.watcher()::begin));
-        Nemesis nemesis = new Nemesis(this, random.split());
+        nemesis = new Nemesis(this, random.split());
         Moves moves = new Moves(this, new SplittableRandom(scenario.seed ^ 0x4d4f_5645));
         Chokes chokes = new Chokes(this, new SplittableRandom(scenario.seed ^ 0x4348_4f4b));
         nemesis.begin();
         moves.begin();
         chokes.begin();
+        operators.begin();
         post.delayLeaseTalk(true);
         timeline.runUntil(troubleNanos);
         nemesis.end();
@@ -116,12 +125,14 @@ final class World {
         troubleIsOver = true;
         post.filter((from, to, message) -> true);
         post.delayLeaseTalk(false);
+        post.askNoPromisesOf(0);
         story.tell(timeline.now(), "all faults are over");
         network.mendAll();
         network.unchokeAll();
         network.changeWeather(SimNetwork.Weather.FAIR);
         long healed = timeline.now();
         forgetting.end();
+        operators.end();
         for (SimNode node : nodes) {
             node.disk.behave();
             start(node.id);
@@ -168,6 +179,7 @@ final class World {
                 repairs,
                 rot.foundRunning(),
                 forgetting.tally(),
+                operators.tally(),
                 lost,
                 ledNanos,
                 recoveredNanos,
@@ -203,6 +215,23 @@ final class World {
         return nodes;
     }
 
+    /** The IDs of the nodes that have joined and are not switched off for good, whether they are still members or not. */
+    List<Integer> inService() {
+        return nodes.stream()
+                .filter(node -> node.presence == SimNode.Presence.IN_SERVICE)
+                .map(node -> node.id)
+                .toList();
+    }
+
+    int anyInService(RandomGenerator chance) {
+        List<Integer> ids = inService();
+        return ids.get(chance.nextInt(ids.size()));
+    }
+
+    Operators operators() {
+        return operators;
+    }
+
     List<SimClient> clients() {
         return clients;
     }
@@ -231,13 +260,13 @@ final class World {
 
     /** Place of a client in the network. */
     int placeOf(SimClient client) {
-        return scenario.nodes + client.id();
+        return scenario.machines + client.id();
     }
 
     /** Starts a process; it takes part when its disk has done what recovery asked for. */
     void start(int id) {
         SimNode node = nodes.get(id);
-        if (processes[id] != null || forgetting.holds(id)) {
+        if (processes[id] != null || forgetting.holds(id) || node.presence != SimNode.Presence.IN_SERVICE) {
             return;
         }
         node.configure(scenario.settings(id, node.lives));
@@ -246,6 +275,12 @@ final class World {
         try {
             process = new SimProcess(this, node, node.settings, random.split());
         } catch (JournalFailure | StorageException e) {
+            if (e.getMessage().contains("has been removed")
+                    && witness.committed().roster().hasRemoved(id)) {
+                node.disk.onProcessDeath();
+                retire(id);
+                return;
+            }
             if (!SimulatedFailure.isCauseOf(e)) {
                 throw new Violation("Recovers", node + " can't use its own folder: " + e.getMessage());
             }
@@ -270,6 +305,15 @@ final class World {
                         node + " is back with " + node.log.lastIndex() + " entries in term " + node.raft.currentTerm());
             }
         });
+    }
+
+    /** Switches a machine off for good. */
+    void retire(int id) {
+        story.tell(timeline.now(), nodes.get(id) + " is switched off for good");
+        nodes.get(id).presence = SimNode.Presence.RETIRED;
+        forgetting.onRetired(id);
+        rot.onGood(id);
+        crash(id, false, 0);
     }
 
     /** How often a process has ended at once so far. */
@@ -380,6 +424,16 @@ final class World {
         insidePause = true;
         timeline.runUntil(timeline.now() + nanos);
         insidePause = false;
+    }
+
+    /** The messages of a turn are about to leave. */
+    void beforeSending(SimNode node) {
+        if (MemberInvariants.hasAppendedChange(node)) {
+            story.tell(timeline.now(), node + " appends " + node.roster());
+            if (nemesis != null) {
+                nemesis.onChange(node.id);
+            }
+        }
     }
 
     void onRaftTurn(SimNode node) {

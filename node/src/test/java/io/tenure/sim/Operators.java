@@ -1,0 +1,320 @@
+package io.tenure.sim;
+
+import io.tenure.protocol.proto.MemberUpdate;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.storage.entry.Format;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Changes the members at moments that the seed draws. Several commands may compete, and old requests come again. The operators keep to
+ * the manual: they leave three voters while a node is damaged or lost, and they stop a node only once its removal is committed.
+ */
+final class Operators {
+    /** What the report counts. */
+    enum Deed {
+        JOIN,
+        ADD,
+        ADD_SEVERAL,
+        REPLACE,
+        REMOVE_VOTER,
+        REMOVE_LEARNER,
+        REMOVE_LEADER,
+        REMOVE_DEAD_MEMBER,
+        REMOVE_OLD_RELEASE,
+        UPDATE,
+        REFUSED,
+        COMPETING,
+        LATE_REQUEST,
+        FROM_FORMAT_1,
+        FROM_FORMAT_2,
+        DOWN_TO_ONE_VOTER,
+        UP_TO_FIVE_VOTERS
+    }
+
+    private static final long MILLI = 1_000_000;
+    private static final int NOBODY = -1;
+    private static final int COMMANDS_MAX = 3;
+    private static final int SAFE_VOTERS = 3;
+    private static final int[] GOALS = {1, 1, 2, 3, 3, 3, 4, 5, 5, 6};
+
+    private final World world;
+    private final Scenario scenario;
+    private final RandomGenerator random;
+    private final List<SimChange> running = new ArrayList<>();
+    private final List<MembersRequest> past = new ArrayList<>();
+    private final Map<Deed, Long> tally = new EnumMap<>(Deed.class);
+
+    /** The voters that the operators are working towards. */
+    private int goal;
+
+    private int nextSpare;
+    private boolean isJoining;
+
+    /** The member that is dead for good, or runs an old release. It must be removed. */
+    private int doomed;
+
+    private int updates;
+    private boolean ended;
+
+    Operators(World world, RandomGenerator random) {
+        this.world = world;
+        this.scenario = world.scenario();
+        this.random = random;
+        nextSpare = scenario.nodes;
+        doomed = scenario.oldRelease;
+        goal = GOALS[random.nextInt(GOALS.length)];
+    }
+
+    void begin() {
+        if (scenario.changesMembers()) {
+            world.timeline().in(scenario.changesFromNanos, this::act);
+        }
+    }
+
+    /** From now on they only complete what was begun, and remove the members that cannot stay. */
+    void end() {
+        ended = true;
+        if (doomed != NOBODY) {
+            world.retire(doomed);
+        }
+    }
+
+    Map<Deed, Long> tally() {
+        return tally;
+    }
+
+    /** What is not complete, in words; null if all is. */
+    String left() {
+        if (!running.isEmpty() || isJoining) {
+            return running.isEmpty() ? "a node is joining" : running.get(0).toString();
+        }
+        if (roster().isJoint()) {
+            return "the committed configuration has " + roster();
+        }
+        return unfit().isEmpty() ? null : "nodes " + unfit() + " are still members";
+    }
+
+    /** Whether the others are a majority without any one node, and will remain one. */
+    boolean toleratesDamage() {
+        Roster committed = roster();
+        return doomed == NOBODY
+                && committed.votersMin() >= SAFE_VOTERS
+                && running.stream().noneMatch(change -> change.request().getAllowFewVoters());
+    }
+
+    private Roster roster() {
+        return world.witness().committed().roster();
+    }
+
+    private void act() {
+        long nanos = (long) (-Math.log(1 - random.nextDouble()) * scenario.changeNanosMean);
+        world.timeline().in(ended ? 50 * MILLI : nanos, this::act);
+        if (doomed != NOBODY && roster().hasRemoved(doomed)) {
+            doomed = NOBODY;
+        }
+        stopRemovedNodes();
+        if (ended) {
+            removeUnfit();
+        } else if (!past.isEmpty() && random.nextInt(6) == 0) {
+            count(Deed.LATE_REQUEST);
+            anyOf(world.clients()).askAboutMembers(anyOf(past), 0, result -> {});
+        } else if (running.isEmpty() || (running.size() < COMMANDS_MAX && random.nextInt(4) == 0)) {
+            command();
+        }
+    }
+
+    /** Some keep running for long, and some to the end. */
+    private void stopRemovedNodes() {
+        for (int id : world.inService()) {
+            boolean isDamaged = world.rot().isOn(id) || world.forgetting().isOn(id);
+            if (roster().hasRemoved(id) && (ended ? isDamaged : random.nextInt(4) == 0)) {
+                world.retire(id);
+            }
+        }
+    }
+
+    /** The data may outgrow the memory of a learner, which then never catches up. */
+    private List<Integer> unfit() {
+        if (doomed != NOBODY && roster().has(doomed)) {
+            return List.of(doomed);
+        }
+        return scenario.changesMembers() && scenario.memoryBytes[0] > 0 ? learners() : List.of();
+    }
+
+    private void removeUnfit() {
+        List<Integer> unfit = unfit();
+        boolean isAsked = running.stream()
+                .anyMatch(change -> change.request().getAddCount() == 0
+                        && !change.request().hasJoin()
+                        && change.request().getRemoveList().equals(unfit));
+        if (!unfit.isEmpty() && !isAsked) {
+            changeVoters(List.of(), unfit, unfit.contains(doomed));
+        }
+    }
+
+    private void command() {
+        List<Integer> voters = Roster.ids(roster().newHalf());
+        List<Integer> learners = learners();
+        if (voters.size() == goal && random.nextInt(3) == 0) {
+            goal = GOALS[random.nextInt(GOALS.length)];
+        }
+        int whim = random.nextInt(16);
+        if (doomed != NOBODY && whim < 10) {
+            replaceDoomed(learners, voters.size());
+        } else if (whim == 15) {
+            update(anyOf(Roster.ids(roster().members())));
+        } else if (whim == 14 && !learners.isEmpty()) {
+            changeVoters(List.of(), List.of(anyOf(learners)), false);
+        } else if (whim == 13 && toleratesDamage() && !isDamaged() && mayUpgrade()) {
+            doomed = anyOf(voters);
+            world.retire(doomed);
+        } else if (voters.size() > goal) {
+            List<Integer> leaving = leaving(voters, voters.size() - goal);
+            changeVoters(List.of(), leaving, voters.size() - leaving.size() < SAFE_VOTERS && !isDamaged());
+        } else if (learners.isEmpty() || (voters.size() + learners.size() < goal && whim < 8 && maySpareJoin())) {
+            join(List.of());
+        } else if (voters.size() < goal) {
+            changeVoters(someOf(learners, learners.size()), List.of(), false);
+        } else {
+            List<Integer> coming = someOf(learners, voters.size());
+            changeVoters(coming, leaving(voters, coming.size()), false);
+        }
+    }
+
+    private boolean isDamaged() {
+        return doomed != NOBODY || world.isRotten() || world.forgetting().isUnderWay();
+    }
+
+    /** Otherwise a dead member could not be removed. */
+    private boolean mayUpgrade() {
+        return world.witness().committed().lastIndex() > 0
+                && world.nodes().stream().allMatch(node -> node.settings.formatMax() >= Format.THIRD);
+    }
+
+    private void replaceDoomed(List<Integer> learners, int voters) {
+        if (!learners.isEmpty()) {
+            changeVoters(List.of(anyOf(learners)), List.of(doomed), false);
+        } else if (voters > SAFE_VOTERS && random.nextBoolean()) {
+            changeVoters(List.of(), List.of(doomed), false);
+        } else {
+            join(List.of(doomed));
+        }
+    }
+
+    private List<Integer> learners() {
+        return roster().learners().stream()
+                .filter(id -> world.nodes().get(id).presence == SimNode.Presence.IN_SERVICE)
+                .toList();
+    }
+
+    /** Often the leader is one of them. */
+    private List<Integer> leaving(List<Integer> voters, int countMax) {
+        List<Integer> some = someOf(voters, countMax);
+        int leader = Nemesis.leaderOf(world);
+        if (voters.contains(leader) && !some.contains(leader) && random.nextInt(4) == 0) {
+            some.set(0, leader);
+        }
+        return some;
+    }
+
+    private boolean maySpareJoin() {
+        return !isJoining && nextSpare < scenario.machines;
+    }
+
+    private void join(List<Integer> replaced) {
+        if (!maySpareJoin() || world.nodes().get(nextSpare).disk.isMounted()) {
+            goal = Math.min(goal, 1 + random.nextInt(Integer.bitCount(roster().members())));
+            return;
+        }
+        isJoining = true;
+        SimJoin join = new SimJoin(world, world.nodes().get(nextSpare), random);
+        run(join.request(random.nextBoolean()).addAllRemove(replaced), List.of(Deed.JOIN), change -> {
+            if (change.isDone()) {
+                nextSpare++;
+                join.complete(change.reply(), () -> isJoining = false);
+            } else {
+                isJoining = false;
+            }
+        });
+    }
+
+    private void update(int member) {
+        MemberUpdate.Builder update = MemberUpdate.newBuilder()
+                .setNodeId(member)
+                .setRegion("region" + ++updates)
+                .setPriority(scenario.priorities[random.nextInt(scenario.machines)]);
+        run(MembersRequest.newBuilder().setUpdate(update), List.of(Deed.UPDATE), change -> {});
+    }
+
+    private void changeVoters(List<Integer> add, List<Integer> remove, boolean allowsFewVoters) {
+        List<Deed> deeds = new ArrayList<>();
+        if (remove.isEmpty()) {
+            deeds.add(add.size() > 1 ? Deed.ADD_SEVERAL : Deed.ADD);
+        } else if (add.isEmpty()) {
+            deeds.add(roster().votes(remove.get(0)) ? Deed.REMOVE_VOTER : Deed.REMOVE_LEARNER);
+        } else {
+            deeds.add(Deed.REPLACE);
+        }
+        if (remove.contains(doomed)) {
+            deeds.add(doomed == scenario.oldRelease ? Deed.REMOVE_OLD_RELEASE : Deed.REMOVE_DEAD_MEMBER);
+        } else if (remove.contains(Nemesis.leaderOf(world))) {
+            deeds.add(Deed.REMOVE_LEADER);
+        }
+        run(SimChange.of(add, remove).setAllowFewVoters(allowsFewVoters), deeds, change -> {
+            int voters = roster().votersMin();
+            if (change.isDone() && voters == 1 && deeds.contains(Deed.REMOVE_VOTER)) {
+                count(Deed.DOWN_TO_ONE_VOTER);
+            } else if (change.isDone() && voters >= 5 && remove.isEmpty()) {
+                count(Deed.UP_TO_FIVE_VOTERS);
+            }
+        });
+    }
+
+    private void run(MembersRequest.Builder request, List<Deed> deeds, Consumer<SimChange> then) {
+        if (!running.isEmpty()) {
+            count(Deed.COMPETING);
+        }
+        running.add(new SimChange(world, anyOf(world.clients()), request.build(), change -> {
+            running.remove(change);
+            if (change.isDone()) {
+                deeds.forEach(this::count);
+                countUpgrade();
+                past.addAll(change.sent());
+            } else {
+                count(Deed.REFUSED);
+            }
+            then.accept(change);
+        }));
+    }
+
+    private void countUpgrade() {
+        Committed committed = world.witness().committed();
+        if (past.isEmpty() && roster().index() > 0) {
+            long second = committed.model().switchIndex();
+            boolean isAtOnce = Format.upgradeOf(committed.get(second + 1).entry()) == Format.THIRD;
+            count(isAtOnce ? Deed.FROM_FORMAT_1 : Deed.FROM_FORMAT_2);
+        }
+    }
+
+    private void count(Deed deed) {
+        tally.merge(deed, 1L, Long::sum);
+    }
+
+    private <T> T anyOf(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    /** At least one. */
+    private List<Integer> someOf(List<Integer> all, int countMax) {
+        List<Integer> shuffled = new ArrayList<>(all);
+        Collections.shuffle(shuffled, new Random(random.nextLong()));
+        return shuffled.subList(0, 1 + random.nextInt(Math.min(countMax, all.size())));
+    }
+}

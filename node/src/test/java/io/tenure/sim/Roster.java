@@ -1,0 +1,94 @@
+package io.tenure.sim;
+
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Member;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * A configuration with the simulator's own quorum arithmetic, so that a mistake in that of the product shows. Sets of nodes are bit masks.
+ *
+ * @param index of its log entry; 0 for the founding configuration
+ * @param members voters and learners
+ * @param nextId the lowest ID that was never used
+ */
+record Roster(long index, int oldHalf, int newHalf, int members, int nextId) {
+    static Roster founding(int nodes) {
+        int all = (1 << nodes) - 1;
+        return new Roster(0, all, all, all, nodes);
+    }
+
+    /** The configuration that follows this one at that index. */
+    Roster next(long at, Configuration configuration) {
+        int before = 0;
+        int after = 0;
+        int all = 0;
+        int unused = nextId;
+        for (Member member : configuration.members()) {
+            int bit = 1 << member.id();
+            Member.Role role = member.role();
+            before |= role == Member.Role.VOTER || role == Member.Role.OUTGOING ? bit : 0;
+            after |= role == Member.Role.VOTER || role == Member.Role.INCOMING ? bit : 0;
+            all |= bit;
+            unused = Math.max(unused, member.id() + 1);
+        }
+        return new Roster(at, before, after, all, unused);
+    }
+
+    boolean isJoint() {
+        return oldHalf != newHalf;
+    }
+
+    boolean has(int node) {
+        return contains(members, node);
+    }
+
+    boolean votes(int node) {
+        return contains(oldHalf | newHalf, node);
+    }
+
+    boolean isInNewHalf(int node) {
+        return contains(newHalf, node);
+    }
+
+    boolean hasRemoved(int node) {
+        return node < nextId && !has(node);
+    }
+
+    List<Integer> learners() {
+        return ids(members & ~oldHalf & ~newHalf);
+    }
+
+    /** The size of the smaller half. */
+    int votersMin() {
+        return Math.min(Integer.bitCount(oldHalf), Integer.bitCount(newHalf));
+    }
+
+    /** Whether the voters that pass the test are more than half of each half. */
+    boolean isQuorum(IntPredicate test) {
+        int passed = 0;
+        for (int node = 0; node < nextId; node++) {
+            passed |= votes(node) && test.test(node) ? 1 << node : 0;
+        }
+        return 2 * Integer.bitCount(passed & oldHalf) > Integer.bitCount(oldHalf)
+                && 2 * Integer.bitCount(passed & newHalf) > Integer.bitCount(newHalf);
+    }
+
+    static List<Integer> ids(int set) {
+        return IntStream.range(0, Integer.SIZE)
+                .filter(node -> contains(set, node))
+                .boxed()
+                .toList();
+    }
+
+    private static boolean contains(int set, int node) {
+        return (set >> node & 1) != 0;
+    }
+
+    @Override
+    public String toString() {
+        return "voters " + ids(oldHalf) + (isJoint() ? " and " + ids(newHalf) : "")
+                + (learners().isEmpty() ? "" : ", learners " + learners()) + " (entry " + index + ")";
+    }
+}

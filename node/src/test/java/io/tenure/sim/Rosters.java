@@ -1,0 +1,52 @@
+package io.tenure.sim;
+
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Entry;
+import java.util.ArrayList;
+import java.util.List;
+
+/** All configurations of one log, from the founding one on. */
+final class Rosters {
+    private final List<Roster> inLog = new ArrayList<>();
+
+    Rosters(int founders) {
+        inLog.add(Roster.founding(founders));
+    }
+
+    Roster newest() {
+        return inLog.get(inLog.size() - 1);
+    }
+
+    /** The one in force once the entry at that index is appended. */
+    Roster at(long index) {
+        int place = inLog.size() - 1;
+        while (inLog.get(place).index() > index) {
+            place--;
+        }
+        return inLog.get(place);
+    }
+
+    List<Roster> all() {
+        return inLog;
+    }
+
+    /** Takes in an entry, which is null if it was never seen. */
+    void onAppend(long index, Entry entry) {
+        Configuration configuration = entry == null ? null : entry.configuration();
+        if (configuration != null) {
+            inLog.add(newest().next(index, configuration));
+        }
+    }
+
+    /** Follows a log that has changed from that index on. */
+    void update(LogMirror log, long firstChanged, Committed committed) {
+        while (newest().index() >= firstChanged) {
+            inLog.remove(inLog.size() - 1);
+        }
+        for (long index = firstChanged; index <= log.lastIndex(); index++) {
+            // Only committed entries leave the core's memory.
+            boolean isOnlyOnDisk = log.entry(index) == null && index <= committed.lastIndex();
+            onAppend(index, isOnlyOnDisk ? committed.get(index).entry() : log.entry(index));
+        }
+    }
+}
