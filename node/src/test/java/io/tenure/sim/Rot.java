@@ -57,6 +57,10 @@ final class Rot {
     }
 
     private void onHopeless(SimProcess process, StorageException damage) {
+        if (world.isRefusedAsRemoved(process.node().id, damage)) {
+            world.retire(process.node().id);
+            return;
+        }
         if (!byHand) {
             throw new Violation("RepairEnds", process.node() + " gives up: " + damage.getMessage());
         }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The handshakes of one life of a node, judged by the code that production uses. A connection is made when its first frame arrives, and
@@ -32,6 +33,7 @@ final class SimDoor {
     private final SimProcess process;
     private final SimNode node;
     private final NodeIdentity self;
+    private final Consumer<Input> linkEvents;
     private final Membership membership;
     private final HandshakeValidator validator;
 
@@ -41,7 +43,8 @@ final class SimDoor {
     private Set<Integer> peers;
     private boolean open = true;
 
-    SimDoor(World world, SimProcess process, NodeIdentity self, KnownPeers known) {
+    SimDoor(World world, SimProcess process, NodeIdentity self, KnownPeers known, Consumer<Input> linkEvents) {
+        this.linkEvents = linkEvents;
         this.world = world;
         this.process = process;
         this.node = process.node();
@@ -136,7 +139,7 @@ final class SimDoor {
             objection = from.validator.wrongWithReply(
                     reply, node.id, from.membership, from.membership.known().revision());
         } else if (from.membership.provesRemoval(reply)) {
-            from.process.tell(new Input.Removed());
+            from.linkEvents.accept(new Input.Removed());
         }
         if (objection == null) {
             admitted.put(from, true);

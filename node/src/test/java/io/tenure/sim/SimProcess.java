@@ -359,8 +359,8 @@ final class SimProcess {
         }
     }
 
-    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, Consumer<Input> unused) {
-        door = new SimDoor(world, this, self, known);
+    private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox newPeers, Consumer<Input> linkEvents) {
+        door = new SimDoor(world, this, self, known, linkEvents);
         peers = newPeers;
         outbox = new SimOutbox(world, this, door, codec);
         return outbox;

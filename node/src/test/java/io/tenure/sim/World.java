@@ -275,8 +275,7 @@ final class World {
         try {
             process = new SimProcess(this, node, node.settings, random.split());
         } catch (JournalFailure | StorageException e) {
-            if (e.getMessage().contains("has been removed")
-                    && witness.committed().roster().hasRemoved(id)) {
+            if (isRefusedAsRemoved(id, e)) {
                 node.disk.onProcessDeath();
                 retire(id);
                 return;
@@ -305,6 +304,12 @@ final class World {
                         node + " is back with " + node.log.lastIndex() + " entries in term " + node.raft.currentTerm());
             }
         });
+    }
+
+    /** Whether a node has stopped, with good reason, because it was removed. */
+    boolean isRefusedAsRemoved(int id, RuntimeException failure) {
+        return failure.getMessage().contains("has been removed")
+                && witness.committed().roster().hasRemoved(id);
     }
 
     /** Switches a machine off for good. */
