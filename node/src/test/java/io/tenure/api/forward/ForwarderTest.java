@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.raft.MemberView;
 import io.tenure.raft.Outcome;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
@@ -53,11 +54,13 @@ final class ForwarderTest {
     private final NettyStageRunner runner = network.newRunner(failures::add);
     private List<Integer> ports;
     private Forwarder.Proxy forwarder;
+    private volatile MemberView members;
 
     @BeforeEach
     void start() throws IOException {
         ports = FreePorts.find(3);
-        ClusterView cluster = new ClusterView("test", 1, new TreeMap<>(Map.of(0, address(0), 1, address(1))));
+        setMembers(Map.of(0, address(0), 1, address(1)));
+        ClusterView cluster = new ClusterView("test", 1, () -> members);
         Forwarder stage = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
         runner.start(stage);
         forwarder = stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2"));
@@ -99,6 +102,21 @@ final class ForwarderTest {
             assertThat(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)).get())
                     .isInstanceOf(Result.Written.class);
             assertThat(client.get("key")).contains("key");
+        }
+    }
+
+    @Test
+    void findsANewMemberWithoutAHintEvenAfterItsOwnNodeWasRemoved(@TempDir Path directory) throws Exception {
+        String settings = """
+                nodeId: 9999
+                clusterId: test
+                dataDir: '%s'
+                members: [{id: 9999, peer: '%s', client: '%s'}]
+                """.formatted(directory, address(0), address(2));
+        try (TenureNode leader = TenureNode.start(Settings.parse("node.yaml", settings))) {
+            setMembers(Map.of(9999, new HostPort("127.0.0.1", leader.clientPort())));
+            assertThat(submit(() -> forwarder.set(KEY, KEY, PATIENCE_MILLIS)).get())
+                    .isInstanceOf(Result.Written.class);
         }
     }
 
@@ -152,6 +170,10 @@ final class ForwarderTest {
         assertRefused(" reads key", () -> forwarder.read(List.of(KEY), PATIENCE_MILLIS));
         assertRefused(" reads from key", () -> forwarder.readSpan(scan, PATIENCE_MILLIS));
         assertRefused("", () -> forwarder.status(0, PATIENCE_MILLIS));
+    }
+
+    private void setMembers(Map<Integer, HostPort> clientAddresses) {
+        members = new ClusterView("test", 1, new TreeMap<>(clientAddresses)).members();
     }
 
     private void assertRefused(String keys, Supplier<CompletableFuture<Result>> request) throws Exception {
