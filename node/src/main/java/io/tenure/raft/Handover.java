@@ -29,10 +29,11 @@ final class Handover {
     private boolean stopping;
 
     /** An outgoing leader does not try again before this time. Clients wait during each attempt, and must get their turn in between. */
-    private Long retryAtNanos;
+    private long retryAtNanos;
 
     Handover(NodeState node) {
         this.node = node;
+        retryAtNanos = node.now;
     }
 
     /** Whether the node is about to stop, and must not lead again. */
@@ -75,7 +76,7 @@ final class Handover {
 
     /** The leader is being removed, so a member of the new half has to complete the change. Called in each turn until one does. */
     void onOutgoing(Leader leader) {
-        if (retryAtNanos != null && node.now - retryAtNanos < 0) {
+        if (node.now - retryAtNanos < 0) {
             return;
         }
         if (begin(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE), leader) == null) {

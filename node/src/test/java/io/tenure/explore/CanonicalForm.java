@@ -1,5 +1,6 @@
 package io.tenure.explore;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Message;
 import io.tenure.raft.RaftLog;
@@ -65,6 +66,7 @@ final class CanonicalForm {
     static Class<?> classNamed(String simpleName) throws ClassNotFoundException {
         String name = switch (simpleName) {
             case "Outstanding", "Held" -> "raft.Durability$" + simpleName;
+            case "Transfer" -> "raft.Handover$Transfer";
             case "Promise" -> "raft.lease.Promises$Promise";
             case "Wait" -> "raft.lease.OldLeaseWait$Wait";
             case "Lease", "LeaderLease", "OldLeaseWait", "Promises" -> "raft.lease." + simpleName;
@@ -131,6 +133,9 @@ final class CanonicalForm {
             text.chars().forEach(this::put);
         } else if (value instanceof Entry entry) {
             number(Entries.code(entry));
+        } else if (value instanceof Configuration configuration) {
+            any(configuration.position());
+            any(configuration.isJoint()); // A scope has one change, so that tells which configuration it is.
         } else if (value instanceof RaftLog log) {
             log(log);
         } else if (value instanceof List<?> || value instanceof Queue<?>) {
@@ -167,7 +172,7 @@ final class CanonicalForm {
             } else if (plan.treatment == Treatment.PLAIN) {
                 any(content);
             } else {
-                point((long) content, plan.treatment);
+                point((long) content == Long.MIN_VALUE ? now - 2 * leaseNanos : (long) content, plan.treatment);
             }
         }
     }

@@ -34,7 +34,8 @@ final class Departure {
             require(reply.term() < node.raft.currentTerm() || stored, "StoredIsDurable", node, message);
         }
         boolean sees = node.published != null
-                && !(node.raft.role() == Role.LEADER && node.raft.currentTerm() == node.published.term());
+                && (message instanceof Message.TimeoutNow
+                        || !(node.raft.role() == Role.LEADER && node.raft.currentTerm() == node.published.term()));
         require(!sees, "LeasePublishedFirst", node, message);
     }
 

@@ -9,6 +9,11 @@ import java.util.List;
 /** Entries of an exploration, and whole logs as one number: a byte an entry, the first one lowest. */
 final class Entries {
     static final int LOG_MAX = 8;
+    /** The numbers of the two entries of a {@link MemberChange}. Writes have lower ones. */
+    static final int JOINT = 14;
+
+    static final int FINAL = 15;
+
     private static final long SESSION = 1;
 
     private Entries() {}
@@ -35,8 +40,26 @@ final class Entries {
 
     /** Term and number of an entry, never 0. */
     static int code(Entry entry) {
-        int number = entry.kind() == Entry.Kind.WRITE ? (int) entry.number() : 0;
+        int number = isWrite(entry) ? (int) entry.number() : 0;
+        if (entry.keyHash() == Entry.MANY_KEYS) {
+            String line = new String(entry.bytes(), entry.offset(), entry.length(), StandardCharsets.US_ASCII);
+            number = line.contains("role=incoming") || line.contains("role=outgoing") ? JOINT : FINAL;
+        }
         return 1 + (int) entry.term() * 16 + number;
+    }
+
+    static boolean isWrite(Entry entry) {
+        return entry.keyHash() == NodeRun.KEY_HASH;
+    }
+
+    /** Whether the log has an entry with that number. */
+    static boolean has(long log, int number) {
+        for (int index = 1; index <= length(log); index++) {
+            if (numberAt(log, index) == number) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static long pack(List<Entry> entries) {
@@ -92,7 +115,10 @@ final class Entries {
         for (int index = 1; index <= length(log); index++) {
             int number = numberAt(log, index);
             text.append(index > 1 ? " " : "")
-                    .append(number == 0 ? "no-op" : valueOf(number))
+                    .append(
+                            number == 0
+                                    ? "no-op"
+                                    : number == JOINT ? "joint" : number == FINAL ? "final" : valueOf(number))
                     .append('/')
                     .append(termAt(log, index));
         }

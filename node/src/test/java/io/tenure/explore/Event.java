@@ -19,6 +19,9 @@ sealed interface Event {
     /** A client's write arrives; its number is its value. */
     record Propose(int number) implements Event {}
 
+    /** An operator asks a leader for the scope's change of members. */
+    record Change() implements Event {}
+
     /** A client's read arrives, to be confirmed by a quorum (ReadIndex). */
     record AskQuorum() implements Event {}
 

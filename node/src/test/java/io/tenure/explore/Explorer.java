@@ -208,6 +208,9 @@ final class Explorer {
         if (within(history.commands() < scope.commands, Bound.COMMANDS)) {
             take(node, locals.idOf(new Event.Propose(history.commands() + 1)), NOTHING, history.withCommand());
         }
+        if (scope.change != MemberChange.NONE && !Entries.has(here.log, Entries.JOINT)) {
+            take(node, locals.idOf(new Event.Change()), NOTHING, history);
+        }
         boolean mayRead = history.quorumFloor() < 0 && history.quorumReads() < scope.quorumReads;
         if (scope.quorumReads > 0 && within(mayRead, Bound.READS)) {
             take(node, locals.idOf(new Event.AskQuorum()), NOTHING, history.withQuorumRead());

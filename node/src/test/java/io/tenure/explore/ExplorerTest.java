@@ -28,7 +28,9 @@ class ExplorerTest {
                 "--terms 1 --commands 0 --crashes 0 --ticks 0 --pre-votes 1",
                 "--terms 2 --commands 0 --crashes 0 --ticks 0",
                 "--terms 2 --commands 0 --crashes 0 --ticks 1 --elections 2",
-                "--terms 2 --commands 0 --crashes 1 --ticks 0 --elections 2 --strict 1"
+                "--terms 2 --commands 0 --crashes 1 --ticks 0 --elections 2 --strict 1",
+                "--terms 2 --commands 0 --crashes 0 --ticks 0 --elections 2 --change 1",
+                "--terms 2 --commands 0 --crashes 0 --ticks 0 --elections 2 --change 3"
             })
     void everyInvariantHoldsInEveryState(String arguments) {
         ExplorerResult result = explore(arguments);

@@ -9,6 +9,7 @@ import io.tenure.sim.Violation;
 
 /** What the search and the invariants look at in one state of one node. */
 final class Facts {
+    final MemberChange change;
     final int node;
     final long term;
     final long durableTerm;
@@ -47,6 +48,7 @@ final class Facts {
 
     Facts(NodeRun run) {
         Raft raft = run.raft;
+        change = run.scope.change;
         node = run.id;
         term = raft.currentTerm();
         durableTerm = run.hardState.term();

@@ -250,7 +250,7 @@ record History(
             }
         }
         if (log != committed) {
-            checkCommit(after, all);
+            checkCommit(before, after, all);
         }
         int newSeen = seen;
         int newQuorumFloor = quorumFloor;
@@ -317,14 +317,14 @@ record History(
     }
 
     /** Something was committed that nobody had called committed before. */
-    private static void checkCommit(Facts node, Facts[] all) {
+    private static void checkCommit(Facts before, Facts node, Facts[] all) {
         if (node.leads < 0) {
             return;
         }
         int stored = 0;
         for (Facts each : all) {
             boolean has = Entries.prefix(each.platter, node.commit) == Entries.prefix(node.log, node.commit);
-            stored += has ? 1 : 0;
+            stored |= has ? 1 << each.node : 0;
             boolean stopped = each.term >= node.term;
             require(
                     stopped || each.claimTerm < 0 || each.claimTerm >= node.term,
@@ -332,7 +332,10 @@ record History(
                     node,
                     "commits while the lease of node " + each.node + " in term " + each.claimTerm + " has not run out");
         }
-        require(stored > Scope.NODES / 2, "CommittedIsDurable", node, "commits what " + stored + " disks hold");
+        // In one event, a leader can commit by the configuration that it had, append the next one, and commit that too.
+        boolean isDurable = node.change.isQuorum(stored, before.log)
+                || node.change.isQuorum(stored, Entries.prefix(node.log, node.commit));
+        require(isDurable, "CommittedIsDurable", node, "commits what " + Integer.bitCount(stored) + " disks hold");
     }
 
     private static int checkRead(Facts node, long log, int value, int floor) {
@@ -391,16 +394,16 @@ record History(
         if (holder.leaseTerm < 0) {
             return;
         }
-        int backing = 1;
+        int backing = 1 << holder.node;
         for (Facts voter : all) {
             boolean owes = voter.owedRealNanos[holder.node] >= holder.leaseRealNanos;
-            backing += voter.node != holder.node && owes ? 1 : 0;
+            backing |= owes ? 1 << voter.node : 0;
         }
         require(
-                backing > Scope.NODES / 2,
+                holder.change.isQuorum(backing, holder.phase == NodeRun.Phase.TO_PUBLISH ? holder.platter : holder.log),
                 "PromiseBacksClaim",
                 holder,
-                "has a lease for another " + holder.leaseRealNanos / 1e6 + " ms, which no other node owes");
+                "has a lease for another " + holder.leaseRealNanos / 1e6 + " ms, which no quorum owes");
     }
 
     private static void checkMatching(Facts node, long other) {

@@ -2,7 +2,9 @@ package io.tenure.explore;
 
 import io.tenure.gateway.LeaseReadSteps;
 import io.tenure.model.StoreReader;
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
+import io.tenure.raft.EntryId;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
@@ -110,6 +112,8 @@ final class NodeRun {
             turn(new Input.Tick());
         } else if (event instanceof Event.Propose propose) {
             turn(new Input.Propose(propose.number(), Entries.write(propose.number(), raft.currentTerm())));
+        } else if (event instanceof Event.Change) {
+            turn(new Input.Reconfigure(scope.change.joint()));
         } else if (event instanceof Event.AskQuorum) {
             turn(scope.conditions ? judge() : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
         } else if (event instanceof Event.DiskDone) {
@@ -125,7 +129,7 @@ final class NodeRun {
 
     private Input judge() {
         long index = raft.role() == Role.LEADER ? raft.log().lastIndex() : 0;
-        while (index > 0 && raft.log().entry(index).kind() != Entry.Kind.WRITE) {
+        while (index > 0 && !Entries.isWrite(raft.log().entry(index))) {
             index--;
         }
         judgedValue = index == 0 ? 0 : (int) raft.log().entry(index).number();
@@ -183,9 +187,12 @@ final class NodeRun {
     private void onTimeout() {
         turn(new Input.Tick());
         if (!scope.preVotes) {
-            int peer = id == 0 ? 1 : 0;
             long term = raft.currentTerm();
-            turn(new Input.Receive(peer, new Message.RequestVoteReply(term, true, true, term + 1, List.of())));
+            Message granted = new Message.RequestVoteReply(term, true, true, term + 1, List.of());
+            turn(new Input.Receive(id == 0 ? 1 : 0, granted));
+            if (scope.change != MemberChange.NONE) {
+                turn(new Input.Receive(id == 2 ? 1 : 2, granted));
+            }
         }
     }
 
@@ -209,6 +216,8 @@ final class NodeRun {
             }
             Departure.check(this, send.to(), send.message());
             effects.sent.add(send);
+            // An outgoing leader has released its lease, and Departure has checked that readers no longer see it.
+            claimTerm = send.message() instanceof Message.TimeoutNow ? -1 : claimTerm;
         }
         if (!output.committed().isEmpty() || !output.ready().isEmpty()) {
             Batch batch = new Batch(output.committed(), output.ready());
@@ -277,9 +286,14 @@ final class NodeRun {
     private void start(long commitIndex) {
         RaftLog log = new RaftLog();
         platter.forEach(log::append);
+        Configuration committed = null;
+        for (long index = 1; index <= commitIndex; index++) {
+            Configuration found = log.entry(index).configuration();
+            committed = found == null ? committed : found.at(new EntryId(index, log.term(index)));
+        }
         raft = new Raft(
                 scope.parametersOf(id),
-                new Recovered(hardState, commitIndex, log, notedTime, null, null),
+                new Recovered(hardState, commitIndex, log, notedTime, committed, null),
                 LineEncoder.FOR_CORE,
                 new Draw(),
                 now);
@@ -296,7 +310,7 @@ final class NodeRun {
     }
 
     private void set(Entry entry) {
-        if (entry.kind() == Entry.Kind.WRITE) {
+        if (Entries.isWrite(entry)) {
             value = (int) entry.number();
         }
     }

@@ -1,10 +1,8 @@
 package io.tenure.explore;
 
-import io.tenure.raft.Configuration;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
-import java.util.List;
 
 /** What is explored: everything that can happen within these bounds. */
 final class Scope {
@@ -47,6 +45,9 @@ final class Scope {
     /** Neither reads nor writes without a lease. */
     boolean strict;
 
+    /** A leader may begin this change whenever its log lacks it. */
+    MemberChange change = MemberChange.NONE;
+
     double clockDriftMax = 0.1;
     /** The nearest states first, for a short story; otherwise those with the most messages, which cover others. */
     boolean broad;
@@ -72,7 +73,7 @@ final class Scope {
     Parameters parametersOf(int node) {
         return new Parameters(
                 node,
-                Configuration.ofVoters(List.of(0, 1, 2)),
+                change.before(),
                 new Timing(tickNanos(-1), leaseMillis(), 1, NEVER_NANOS),
                 false,
                 new ClockDrift(clockDriftMax),
@@ -105,8 +106,15 @@ final class Scope {
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
+            case "--change" -> {
+                if (value >= MemberChange.values().length) {
+                    return false;
+                }
+                change = MemberChange.values()[value];
+                distinct |= change != MemberChange.NONE;
+            }
             case "--broad" -> broad = value != 0;
-            case "--distinct" -> distinct = value != 0;
+            case "--distinct" -> distinct = value != 0 || change != MemberChange.NONE;
             default -> {
                 return false;
             }
@@ -123,6 +131,7 @@ final class Scope {
                 + (skew ? "slow or fast by " + clockDriftMax : "right") + ", pre-votes "
                 + (preVotes ? "by message" : "all given") + ", disk " + (slowDisk ? "slow" : "at once") + ", "
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
-                + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "");
+                + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
+                + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }
 }

@@ -23,6 +23,8 @@ enum Treatment {
         leftOut().forEach(name -> treatments.put(name, LEFT_OUT));
         for (String name : List.of(
                 "Leader.heartbeatDueNanos",
+                "Handover.retryAtNanos",
+                "Transfer.deadlineNanos",
                 "LeaderLease.ackEndNanos",
                 "Promises.unknownUntilNanos",
                 "Promise.deadlineNanos",
@@ -32,6 +34,8 @@ enum Treatment {
         for (String name : List.of(
                 "Voter.lastHeardNanos",
                 "Leader.askedSinceNanos",
+                "Progress.goalNanos",
+                "Progress.caughtUpNanos",
                 "LeaderLease.ackSendNanos",
                 "LeaderLease.sentNanos")) {
             treatments.put(name, TIME_WITHIN_LEASE);
@@ -65,7 +69,12 @@ enum Treatment {
                 "Progress.stamp",
                 "LeaderReads.node",
                 "Replication.vouches",
-                "NodeState.noOp",
+                "NodeState.entries",
+                "ConfigurationLog.log", // as the node's own
+                "ConfigurationLog.view", // derived from the rest
+                "LeaderLease.quorum", // as the newest configuration
+                "Followers.node",
+                "Followers.voters",
                 "NodeState.now",
                 "NodeState.uncommittedBytes",
                 "NodeState.adaptiveTiming", // as told, in every scope
@@ -90,13 +99,13 @@ enum Treatment {
                 "Leader.disks",
                 "Leader.commitWatch", // only steps down, which may happen at any time
                 "Voter.node",
-                "QuickElection.parameters",
+                "QuickElection.self",
+                "QuickElection.members",
                 "QuickElection.random",
                 "Handover.node",
                 "Voter.bootstrap", // every scope begins after the first election of a cluster
                 "OldLeaseWait.releases", // as the node's own
                 "OldLeaseWait.self",
-                "OldLeaseWait.voters",
                 "OldLeaseWait.clock",
                 "Promises.releases",
                 "Promises.clock",
