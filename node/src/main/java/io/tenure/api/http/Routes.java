@@ -198,6 +198,7 @@ final class Routes {
                 json.writeStartObject();
                 json.writeNumberField("node", member.getNodeId());
                 json.writeStringField("address", member.getClientAddress());
+                json.writeStringField("role", member.getRole().name());
                 json.writeEndObject();
             }
             json.writeEndArray();

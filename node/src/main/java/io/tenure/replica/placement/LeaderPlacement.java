@@ -91,7 +91,7 @@ public final class LeaderPlacement {
     public Input.Transfer turn(long now, Raft raft) {
         roundTrips.turn(now);
         if (ids.size() > 1) {
-            leadership.look(raft);
+            leadership.look(now, raft);
         }
         if (raft.leader() != Raft.NO_LEADER) {
             choice.onLeader(now, raft.leader(), raft.currentTerm());

@@ -2,6 +2,7 @@ package io.tenure.replica.placement;
 
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,20 +10,22 @@ import org.slf4j.LoggerFactory;
 final class LeadershipLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipLog.class);
 
+    private static final int LEADERLESS_SECONDS_MAX = 30;
+
     private int leader = Raft.NO_LEADER;
     private long term = -1;
+    private boolean hasLooked;
+    private boolean hasWarned;
+    private long lastLeaderNanos;
 
     /** Looks at the core in each turn. */
-    void look(Raft raft) {
+    void look(long now, Raft raft) {
+        warnIfLeaderless(now, raft);
         if (raft.leader() == leader && (raft.currentTerm() == term || leader == Raft.NO_LEADER)) {
             return;
         }
         if (raft.leader() == Raft.NO_LEADER) {
-            LOGGER.info(
-                    "no leader is known; node {} was the leader in term {}. If the majority is lost for good, see"
-                            + " docs/backup.md#recover-from-a-survivor",
-                    leader,
-                    term);
+            LOGGER.info("no leader is known; node {} was the leader in term {}", leader, term);
         } else {
             LOGGER.info(
                     "node {}{} is the leader in term {}",
@@ -32,5 +35,21 @@ final class LeadershipLog {
         }
         leader = raft.leader();
         term = raft.currentTerm();
+    }
+
+    private void warnIfLeaderless(long now, Raft raft) {
+        if (!hasLooked || raft.leader() != Raft.NO_LEADER) {
+            hasLooked = true;
+            hasWarned = false;
+            lastLeaderNanos = now;
+        } else if (!hasWarned
+                && now - lastLeaderNanos > TimeUnit.SECONDS.toNanos(LEADERLESS_SECONDS_MAX)
+                && !raft.members().isRemoved()) {
+            hasWarned = true;
+            LOGGER.warn(
+                    "this node has known no leader for {} s. Check its connections, and start the members that are down."
+                            + " If the majority is lost for good, see docs/backup.md#recover-from-a-survivor",
+                    LEADERLESS_SECONDS_MAX);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.tenure.model.NodeStatus;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.raft.Member;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.RaftMeter;
@@ -63,6 +64,13 @@ public final class NodeMetrics {
                 "tenure_server_is_leader",
                 "1 if this node is the leader, otherwise 0.",
                 one(status != null && status.role() == Role.LEADER));
+        Member self = replica == null
+                ? null
+                : replica.published().members.get().current().member(settings.nodeId());
+        text.gauge(
+                "tenure_server_is_learner",
+                "1 if this node is a learner, otherwise 0.",
+                one(self != null && !self.votes()));
         text.gauge("tenure_repairing", "1 while this node repairs corrupt files, otherwise 0.", one(isRepairing));
         text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", fsyncTimes);
         text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
