@@ -24,6 +24,10 @@ import java.util.zip.CRC32C;
  */
 public final class BackupOutput implements AutoCloseable {
     private static final int EDGE_BYTES = 128;
+
+    /** A node that shares the disk would have to wait for one large fsync at the end. */
+    private static final int UNSYNCED_BYTES_MAX = 256 << 10;
+
     private static final Pattern START = Pattern.compile("tenure-snapshot \\d+\nlast (\\d{1,18}) ");
     private static final Pattern END = Pattern.compile("(?<=\n)end (\\d{1,18}) ([0-9a-f]{8})\n\\z");
 
@@ -38,6 +42,7 @@ public final class BackupOutput implements AutoCloseable {
     private final Path temporary;
     private final FileChannel file;
     private long headerBytes;
+    private long unsyncedBytes;
 
     /** Creates the temporary file next to {@code name}, so that a bad path is reported before the cluster does any work. */
     public BackupOutput(String name) throws IOException {
@@ -77,7 +82,11 @@ public final class BackupOutput implements AutoCloseable {
     void append(ByteBuffer bytes) {
         try {
             while (bytes.hasRemaining()) {
-                file.write(bytes);
+                unsyncedBytes += file.write(bytes);
+            }
+            if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+                file.force(false);
+                unsyncedBytes = 0;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
