@@ -16,6 +16,7 @@ final class BitRot {
     private static final Pattern COMMITTED = Pattern.compile("(?m)^committed (\\d+)$");
     private static final int RECORD_BYTES = 48;
     private static final List<String> METADATA = List.of("metadata.txt", "metadata.copy.txt");
+    private static final String CONFIGURATION = "configuration.txt";
     private static final String TEXT = "logs.txt";
     private static final String INDEX = "logs.idx";
 
@@ -45,7 +46,7 @@ final class BitRot {
         }
 
         boolean isOfMetadata() {
-            return file.startsWith("metadata");
+            return file.startsWith("metadata") || file.equals(CONFIGURATION);
         }
 
         @Override
@@ -146,6 +147,7 @@ final class BitRot {
         if (names.containsAll(METADATA)) {
             METADATA.forEach(name -> add(places, name, bytes(name).length));
         }
+        add(places, CONFIGURATION, bytes(CONFIGURATION).length);
         if (names.contains(TEXT) && names.contains(INDEX)) {
             addCurrent(places, start);
         }

@@ -136,11 +136,15 @@ final class Forgetting {
                     rot.loseEndOfLog();
                 }
             }
-            default -> {
-                lose(node, node.disk.copyFolder(node.folder), Stage.REJOINING, downNanos, "loses its metadata");
-                new BitRot(node, random).turnBitsOfMetadata();
-            }
+            default -> loseMetadata(id, downNanos);
         }
+    }
+
+    /** A node loses power, and both copies of its metadata are corrupt. */
+    void loseMetadata(int id, long downNanos) {
+        SimNode node = world.nodes().get(id);
+        lose(node, node.disk.copyFolder(node.folder), Stage.REJOINING, downNanos, "loses its metadata");
+        new BitRot(node, random).turnBitsOfMetadata();
     }
 
     /** Nobody could refuse a node that goes back to a time when it was the only voter. */

@@ -48,11 +48,12 @@ final class Nemesis {
             return;
         }
         long delay = random.nextLong(10 * MILLI);
-        switch (random.nextInt(5)) {
+        switch (random.nextInt(8)) {
             case 0 -> isolate(leader);
             case 1 -> after(delay, () -> crash(leader));
             case 2 -> after(delay, () -> chaseLeaders(leader));
             case 3 -> withholdPromises();
+            case 4, 5 -> after(random.nextInt(3) * delay, () -> damage(world.anyInService(random)));
             default -> {
                 tell("the new configuration reaches only some members");
                 othersInRandomOrder(leader).stream()
@@ -300,15 +301,7 @@ final class Nemesis {
     }
 
     private void rarely(int target) {
-        int deed = random.nextInt(10);
-        // What a lone member loses is lost; and of two, one that has forgotten is not let in by a majority of others.
-        if (deed >= 3 && !world.operators().toleratesDamage()) {
-            return;
-        }
-        switch (deed) {
-            case 3 -> world.rot().whileDown(target, drawDowntime());
-            case 4, 5, 6 -> world.rot().whileRunning(target);
-            case 7, 8, 9 -> world.forgetting().strike(target, drawDowntime());
+        switch (random.nextInt(10)) {
             case 0 -> {
                 tell("everything loses power");
                 for (int id = 0; id < scenario.machines; id++) {
@@ -316,12 +309,25 @@ final class Nemesis {
                 }
             }
             case 1 -> world.stop(target, drawDowntime());
-            default -> {
+            case 2 -> {
                 for (int id :
                         othersInRandomOrder(target).subList(0, world.inService().size() / 2)) {
                     crash(id);
                 }
             }
+            default -> damage(target);
+        }
+    }
+
+    /** What a lone member loses is lost. Of two, one that has forgotten is not let in by a majority of others. */
+    private void damage(int target) {
+        if (!world.operators().toleratesDamage()) {
+            return;
+        }
+        switch (random.nextInt(7)) {
+            case 0 -> world.rot().whileDown(target, drawDowntime());
+            case 1, 2, 3 -> world.rot().whileRunning(target);
+            default -> world.forgetting().strike(target, drawDowntime());
         }
     }
 

@@ -333,6 +333,12 @@ final class Scenario {
         return this;
     }
 
+    /** That node is never upgraded. */
+    Scenario withOldRelease(int node) {
+        oldRelease = node;
+        return this;
+    }
+
     /** Has snapshots written often. */
     Scenario withSnapshots() {
         snapshots = "everyLogBytes: 1KiB";

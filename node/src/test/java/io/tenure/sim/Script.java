@@ -372,7 +372,81 @@ enum Script {
 
     /** A follower hears only the old leader, which has given up its lease and leads on. */
     READ_UNDER_A_LEADER_WITHOUT_A_LEASE(
-            () -> Scenario.calm(5, 2000, Scenario.SMALL), ReadScripts::underALeaderWithoutALease);
+            () -> Scenario.calm(5, 2000, Scenario.SMALL), ReadScripts::underALeaderWithoutALease),
+
+    /** A joint configuration needs both halves. */
+    OLD_HALF_ALONE(() -> Scenario.calm(3, 2, 300, Scenario.SMALL), MemberRuleScripts::oldHalfAlone),
+
+    /** Added nodes elect a leader while a majority of the old ones still promises the lease. */
+    NEW_MAJORITY_ELECTS(() -> Scenario.calm(3, 2, 1000, Scenario.SMALL), MemberRuleScripts::newMajorityElects),
+
+    /** Two leaders in a row are asked for different changes. */
+    ADD_AGAINST_REMOVE(() -> Scenario.calm(4, 1, 300, Scenario.SMALL), MemberRuleScripts::addAgainstRemove),
+
+    TWO_ADDS(() -> Scenario.calm(4, 2, 300, Scenario.SMALL), MemberRuleScripts::twoAdds),
+
+    TWO_REMOVES(() -> Scenario.calm(4, 1, 300, Scenario.SMALL), MemberRuleScripts::twoRemoves),
+
+    /** One of several learners is silent when they are to be promoted. */
+    SILENT_LEARNER(() -> Scenario.calm(3, 3, 300, Scenario.SMALL), MemberRuleScripts::silentLearner),
+
+    /** A node that the others take for a learner has been elected. */
+    LEARNER_HOLDS_THE_LEASE(() -> Scenario.calm(3, 1, 2000, Scenario.SMALL), MemberRuleScripts::learnerHoldsTheLease),
+
+    /** The next leader completes a change. */
+    LEADER_DIES_WHILE_JOINT(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderDiesWhileJoint),
+
+    /** A leader hands over before it is removed. */
+    LEADER_REMOVES_ITSELF(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderRemovesItself),
+
+    /** Only the voter that is leaving can be elected. */
+    OUTGOING_VOTER_IS_ELECTED(
+            () -> Scenario.calm(2, 1, 300, Scenario.SMALL), MemberTrapScripts::outgoingVoterIsElected),
+
+    /** A transfer and a change overlap. */
+    TRANSFER_DURING_A_CHANGE(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::transferDuringAChange),
+
+    /** The settings still list a removed member. */
+    REMOVED_MEMBER_RETURNS(MemberTrapScripts::withSnapshots, MemberTrapScripts::removedMemberReturns),
+
+    /** An ID is never used again. */
+    EMPTY_NODE_TAKES_AN_OLD_ID(
+            () -> Scenario.calm(3, 2, 300, Scenario.SMALL), MemberTrapScripts::emptyNodeTakesAnOldId),
+
+    /** A node that has missed a change is needed for an election. */
+    NEW_MEMBER_IS_A_STRANGER(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::newMemberIsAStranger),
+
+    /** A member must not get the entry that removes it. */
+    ONLY_OUTGOING_NODE_IS_REACHED(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::onlyOutgoingNodeIsReached),
+
+    /** Old configurations do not remove a new member. */
+    LEARNER_REPLAYS_OLD_CONFIGURATIONS(
+            () -> Scenario.calm(3, 2, 300, Scenario.SMALL), MemberTrapScripts::learnerReplaysOldConfigurations),
+
+    /** A configuration is truncated after a snapshot. */
+    SNAPSHOT_BEFORE_A_TRUNCATION(MemberTrapScripts::withSnapshots, MemberTrapScripts::snapshotBeforeATruncation),
+
+    /** A rejoining node has voted for a member that its settings lack. */
+    REJOIN_AFTER_GROWING(() -> Scenario.calm(3, 2, 2000, Scenario.SMALL), MemberTrapScripts::rejoinAfterGrowing),
+
+    /** A node is not alone just because its settings say so. */
+    FOUNDER_LOSES_ITS_METADATA(
+            () -> Scenario.calm(1, 2, 300, Scenario.SMALL), MemberTrapScripts::founderLosesItsMetadata),
+
+    /** A learner does not limit the data. */
+    LEARNER_WITH_A_SMALL_HEAP(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500), MemberTrapScripts::learnerWithASmallHeap),
+
+    /** Members can change while all disks are full. */
+    JOIN_WITH_FULL_DISKS(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
+            MemberTrapScripts::joinWithFullDisks),
+
+    /** The upgrade to format 3 does not wait for a member that is replaced. */
+    MEMBER_DIES_BEFORE_THE_UPGRADE(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL).withOldRelease(2),
+            MemberTrapScripts::memberDiesBeforeTheUpgrade);
 
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;

@@ -59,7 +59,7 @@ final class SimOutbox implements PeerSender {
                 world.witness().sent(node, each.to, ofCore);
             }
             world.story().tellMessage(world.timeline().now(), node.id, each.to, each.message);
-            PeerMessage message = world.post().onTheWire(each.to, each.message);
+            PeerMessage message = world.post().onTheWire(node.id, each.to, each.message);
             world.post().carry(door, each.to, message, SimWire.bytesOf(codec.encode(message)));
         }
         sent.clear();

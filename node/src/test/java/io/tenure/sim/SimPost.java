@@ -1,9 +1,11 @@
 package io.tenure.sim;
 
+import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -11,9 +13,16 @@ import java.util.random.RandomGenerator;
  * brings words that release one once more when they are long out of date.
  */
 final class SimPost {
+    /** Which entries a script lets through. */
+    @FunctionalInterface
+    interface EntryLimit {
+        long lastIndex(int from, int to);
+    }
+
     private final World world;
     private final RandomGenerator random;
     private MessageFilter filter = (from, to, message) -> true;
+    private EntryLimit entryLimit = (from, to) -> Long.MAX_VALUE;
     private boolean delaysLeaseTalk;
 
     /** The nodes that are asked for no promises, as a bit mask. */
@@ -39,20 +48,30 @@ final class SimPost {
         withoutPromises = nodes;
     }
 
-    /** The message as that node will get it. */
-    PeerMessage onTheWire(int to, PeerMessage message) {
-        return (withoutPromises >> to & 1) != 0 && message instanceof Message.AppendEntry append
-                ? new Message.AppendEntry(
-                        append.term(),
-                        append.prev(),
-                        append.entries(),
-                        append.leaderCommit(),
-                        0,
-                        append.leaseEpoch(),
-                        append.seq(),
-                        append.echo(),
-                        append.timeMillis())
-                : message;
+    /** From now on, a message loses its entries above the limit. It still arrives, as a heartbeat. */
+    void limitEntries(EntryLimit limit) {
+        entryLimit = limit;
+    }
+
+    /** The message as its receiver will get it. */
+    PeerMessage onTheWire(int from, int to, PeerMessage message) {
+        if (!(message instanceof Message.AppendEntry append)) {
+            return message;
+        }
+        long room = Math.max(0, entryLimit.lastIndex(from, to) - append.prev().index());
+        List<Entry> entries =
+                room < append.entries().size() ? append.entries().subList(0, (int) room) : append.entries();
+        long leaseMillis = (withoutPromises >> to & 1) == 0 ? append.leaseMillis() : 0;
+        return new Message.AppendEntry(
+                append.term(),
+                append.prev(),
+                entries,
+                append.leaderCommit(),
+                leaseMillis,
+                append.leaseEpoch(),
+                append.seq(),
+                append.echo(),
+                append.timeMillis());
     }
 
     /** A node sends an old release nothing of a newer format. */

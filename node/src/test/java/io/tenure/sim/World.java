@@ -126,6 +126,7 @@ final class World {
         post.filter((from, to, message) -> true);
         post.delayLeaseTalk(false);
         post.askNoPromisesOf(0);
+        post.limitEntries((from, to) -> Long.MAX_VALUE);
         story.tell(timeline.now(), "all faults are over");
         network.mendAll();
         network.unchokeAll();

@@ -1,0 +1,223 @@
+package io.tenure.sim;
+
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import java.util.List;
+
+/** Schedules in which simpler ways to change members lose data or stop for good, played by {@link Script}. */
+final class MemberTrapScripts {
+    private MemberTrapScripts() {}
+
+    /** Snapshots are frequent, and the log before them is dropped. */
+    static Scenario withSnapshots() {
+        return Scenario.calm(3, 1, 300, "keyBytesMax: 64, valueBytesMax: 256KiB, segmentBytes: 4KiB")
+                .slow(150, "everyLogBytes: 4KiB, keepLogBytes: 0KiB, bytesPerSecondMax: 64MiB");
+    }
+
+    /** The leader dies while the configuration is joint, and nobody repeats the command. */
+    static void leaderDiesWhileJoint(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.appendJoint(List.of(3), List.of(2), List.of(1, 2, 3));
+        cluster.kill(0);
+        cluster.elect(1);
+        cluster.awaitVoters(0, 1, 3);
+    }
+
+    /** No pre-vote passes, so the change completes only if the leader hands over. */
+    static void leaderRemovesItself(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        world.filter((from, to, message) -> !(message instanceof Message.RequestVote request && request.preVote()));
+        cluster.change(List.of(3), List.of(0));
+        cluster.write(1);
+    }
+
+    /** Of two voters, the one that is leaving has the longer log. No other node can be elected. */
+    static void outgoingVoterIsElected(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.appendJoint(List.of(2), List.of(0), List.of());
+        cluster.await(
+                "node 0 has stored it",
+                () -> Script.stores(world, 0, cluster.node(0).log.lastIndex()));
+        cluster.restart(0);
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        cluster.letAnyoneStand();
+        cluster.awaitVoters(1, 2);
+    }
+
+    /** No change begins during a transfer, and no transfer goes to a node that is leaving. */
+    static void transferDuringAChange(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        world.filter((from, to, message) ->
+                !(message instanceof Message.TimeoutNow || message instanceof Message.RequestVote));
+        world.process(0).tell(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
+        cluster.tellCore(0, List.of(3), List.of(1));
+        cluster.never(
+                "a change has begun during a transfer",
+                () -> cluster.node(0).roster().newHalf() != 0b111,
+                500);
+        cluster.write(1);
+        cluster.settle();
+        cluster.letAnyoneStand();
+        cluster.appendJoint(List.of(3), List.of(1), List.of(1));
+        cluster.pass(10);
+        world.process(0).tell(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
+        cluster.never("leadership has gone to a node that is leaving", () -> Script.leads(world, 1), 200);
+    }
+
+    /** Node 2 is replaced while it is down. Then all nodes restart from snapshots, with settings that still list it. */
+    static void removedMemberReturns(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.kill(2);
+        cluster.change(List.of(3), List.of(2));
+        while (cluster.node(0).raft.log().base().index() < cluster.committed().index()) {
+            cluster.write(2000);
+        }
+        List.of(0, 1, 2, 3).forEach(cluster::restart);
+        cluster.letAnyoneStand();
+        cluster.await(
+                "node 2 knows that it was removed",
+                () -> cluster.node(2).members.get().isRemoved());
+        cluster.write(1);
+        cluster.kill(2);
+        world.start(2);
+        ScriptedCluster.check(world.process(2) == null, "a removed node has started again");
+    }
+
+    /** The member with the highest ID is removed, and an empty node asks for that ID. */
+    static void emptyNodeTakesAnOldId(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.change(List.of(), List.of(3));
+        world.retire(3);
+        MembersRequest.Builder request = cluster.joinOf(4).request(true);
+        request.getJoinBuilder().setNodeId(3);
+        SimChange change = cluster.begin(request);
+        cluster.await("the command has ended", () -> change.isDone() || change.refusal() != null);
+        ScriptedCluster.check(!change.isDone(), "an ID was used again");
+        cluster.join(4, List.of());
+    }
+
+    /** Node 2 is down while node 3 replaces node 1. Then node 0 dies, and node 2 must admit a node that it has never heard of. */
+    static void newMemberIsAStranger(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        cluster.kill(2);
+        cluster.join(3, List.of(1));
+        cluster.change(List.of(3), List.of(1));
+        world.retire(1);
+        cluster.kill(0);
+        cluster.restart(2);
+        cluster.elect(3);
+        cluster.awaitOwnCommit(3);
+    }
+
+    /** The final configuration can reach only the node that it removes, whose vote the others need once the leader is dead. */
+    static void onlyOutgoingNodeIsReached(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        long joint = cluster.node(0).log.lastIndex() + 1;
+        world.post().limitEntries((from, to) -> from != 0 || to == 1 ? Long.MAX_VALUE : joint);
+        cluster.tellCore(0, List.of(3), List.of(1));
+        cluster.await("node 0 has the final configuration", () -> Script.stores(world, 0, joint + 1));
+        cluster.pass(50);
+        cluster.kill(0);
+        cluster.elect(2);
+        cluster.awaitVoters(0, 2, 3);
+    }
+
+    /** A new learner commits old configurations that lack it, long before it gets the one that adds it. */
+    static void learnerReplaysOldConfigurations(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.change(List.of(3), List.of(2));
+        long last = cluster.node(0).log.lastIndex();
+        world.post().limitEntries((from, to) -> to == 4 ? last : Long.MAX_VALUE);
+        cluster.join(4, List.of());
+        cluster.await(
+                "node 4 has committed the old configurations",
+                () -> cluster.node(4).raft.commitIndex() == last);
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        cluster.change(List.of(4), List.of());
+    }
+
+    /** The leader writes a snapshot while its newest configuration is uncommitted, and the next leader replaces that entry. */
+    static void snapshotBeforeATruncation(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        SimNode node = cluster.node(0);
+        long last = node.log.lastIndex();
+        world.post().limitEntries((from, to) -> last);
+        world.clients().get(0).write(0, 20_000);
+        cluster.await("node 0 has a large write", () -> node.log.lastIndex() > last);
+        cluster.appendJoint(List.of(3), List.of(2), List.of());
+        cluster.await(
+                "node 0 has a snapshot",
+                () -> node.disk.durableNames(node.folder).contains("snapshot.txt"));
+        cluster.part(List.of(0), List.of(1, 2, 3));
+        cluster.elect(1);
+        cluster.awaitOwnCommit(1);
+        world.network().mendAll();
+        cluster.settle();
+        cluster.restart(0);
+        cluster.awaitVoters(0, 1, 2);
+    }
+
+    /** Node 2 votes for node 4 and loses its disk. Its settings list only nodes 0 and 1, and node 0 still believes that it leads. */
+    static void rejoinAfterGrowing(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        cluster.change(List.of(3, 4), List.of());
+        cluster.part(List.of(0, 1), List.of(2, 3, 4));
+        cluster.elect(4);
+        cluster.letAnyoneStand();
+        world.forgetting().loseFolder(2, 0);
+        world.network().mendAll();
+        cluster.part(List.of(0, 1, 2), List.of(3, 4));
+        long commitIndex = cluster.node(0).raft.commitIndex();
+        world.clients().get(0).write(0, 1);
+        cluster.never(
+                "node 2 has helped a deposed leader to commit",
+                () -> cluster.node(0).raft.commitIndex() > commitIndex,
+                500);
+        ScriptedCluster.check(Script.leads(world, 0), "node 0 has stepped down too soon for this script");
+    }
+
+    /** The founder's settings list only itself. It loses its metadata, and with it its votes. */
+    static void founderLosesItsMetadata(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 2);
+        cluster.change(List.of(1, 2), List.of());
+        cluster.letAnyoneStand();
+        world.forgetting().loseMetadata(0, 0);
+        cluster.await("node 0 is back", cluster.node(0)::isAlive);
+        ScriptedCluster.check(
+                cluster.node(0).raft.isRejoining(), "node 0 takes part though it has forgotten its votes");
+    }
+
+    /** The data outgrow the memory of a learner. Writes go on, and the learner is not promoted. */
+    static void learnerWithASmallHeap(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        for (int i = 0; i < 3; i++) {
+            cluster.write(2000);
+        }
+        SimChange change = cluster.begin(List.of(3), List.of());
+        cluster.never("a learner without room was promoted", change::isDone, 500);
+        ScriptedCluster.check(change.reply().getWaitingFor().contains("too little"), change.toString());
+        cluster.change(List.of(), List.of(3));
+    }
+
+    /** All disks are full before the first change, and a larger machine replaces a member. */
+    static void joinWithFullDisks(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        world.inService().forEach(id -> cluster.node(id).disk.fill(Scenario.DISK_RESERVE_BYTES / 2));
+        cluster.pass(2000);
+        world.clients().get(0).write(0, 1);
+        cluster.await("a write is refused", () -> world.refusals() > 0);
+        cluster.join(3, List.of());
+        cluster.change(List.of(3), List.of(2));
+    }
+
+    /** Node 2 dies without ever allowing a newer format. It can be replaced, but nothing else can change before. */
+    static void memberDiesBeforeTheUpgrade(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        world.retire(2);
+        SimChange plain = cluster.begin(cluster.joinOf(3).request(false));
+        cluster.await("a plain join is refused", () -> plain.refusal() != null);
+        cluster.join(3, List.of(2));
+        cluster.change(List.of(3), List.of(2));
+    }
+}
