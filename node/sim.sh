@@ -2,6 +2,7 @@
 # Simulates whole clusters under faults, one seed after the other, and checks every invariant after every step.
 #
 #   node/sim.sh --seeds N [--from SEED] [--nodes N]   many seeds, on all cores; the first bad one is told and ends it
+#   node/sim.sh --seeds N --keep-going 1              the same, but it lists every seed that fails
 #   node/sim.sh --seed S [--nodes N] [--lines N] [--messages 1]   one seed again, with its story
 #   node/sim.sh --seeds N --beyond-bound 1              clocks that break the bound which nodes are told: a lease must be seen to fail
 #   node/sim.sh --script NAME                           a schedule written by hand (figure-8)

@@ -148,7 +148,7 @@ final class ClientInvariants {
     /** Readers see a lease end before anything that may depend on its end leaves the core. */
     static final class LeasePublishedFirst extends Invariant {
         /** Something leaves the raft agent of a node now: a message, or work for the stage of this name. */
-        void onLeaving(SimNode node, Object what) {
+        void onOutput(SimNode node, Object what) {
             Lease published = node.lease.get();
             if (published == null) {
                 return;

@@ -62,6 +62,8 @@ final class MemberTrapScripts {
         cluster.appendJoint(List.of(3), List.of(1), List.of(1));
         cluster.pass(10);
         world.process(0).tell(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
+        cluster.pass(10);
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
         cluster.never("leadership has gone to a node that is leaving", () -> Script.leads(world, 1), 200);
     }
 

@@ -28,7 +28,7 @@ final class SimOutbox implements PeerSender {
     @Override
     public boolean send(int peer, PeerMessage message) {
         if (message instanceof Message ofCore) {
-            world.leasePublishedFirst().onLeaving(process.node(), ofCore);
+            world.leasePublishedFirst().onOutput(process.node(), ofCore);
             world.witness().leaving(process.node(), ofCore);
         }
         if (!door.dials(peer)) {

@@ -345,7 +345,7 @@ final class SimProcess {
         boolean leaves = part.stage() == replica.gatewayStage().stage()
                 || part.stage() == replica.applierStage().stage();
         if (inRaftTurn && leaves) {
-            world.leasePublishedFirst().onLeaving(node, part.stage().roleName());
+            world.leasePublishedFirst().onOutput(node, part.stage().roleName());
         }
         thread.ring();
         if (leaves && thread != raftThread && isServing() && random.nextInt(8) == 0) {

@@ -20,6 +20,7 @@ class SimulationTest {
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
+    private static final LongAdder JOINED = new LongAdder();
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
     private static final long[] REGRESSIONS = {
@@ -66,6 +67,7 @@ class SimulationTest {
         assertThat(WATCHED.sumThenReset() / early.getCount())
                 .as("changes watched a seed")
                 .isGreaterThan(100);
+        assertThat(JOINED.sumThenReset()).as("nodes that joined").isGreaterThan(early.getCount());
     }
 
     private static long earlyLeaseReads(long seed) {
@@ -80,6 +82,7 @@ class SimulationTest {
         TRANSACTIONS.add(result.report().transactions());
         EXPIRED.add(result.report().expired());
         WATCHED.add(result.report().watched());
+        JOINED.add(result.report().changes().getOrDefault(Operators.Deed.JOIN, 0L));
         return result.report().earlyLeaseReads();
     }
 
