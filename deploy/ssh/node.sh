@@ -224,7 +224,8 @@ stop_node() { # ID
   local result=stopped
   is_running "$1" || result="was not running"
   if [ "$(runner_of "$1")" = systemd ]; then
-    as_root systemctl disable --now "tenure@$1" # also if it is not running, because systemd may be about to restart it
+    # systemd may be about to restart a node that is not running. The unit is missing after an interrupted removal.
+    if [ "$result" = stopped ] || [ -f "$unit" ]; then as_root systemctl disable --now "tenure@$1"; fi
   else
     end_node "$(pid_of "$1")" "$1"
     rm -f "$here/node_$1.pid"
