@@ -52,3 +52,13 @@ write_conf() { # ID
   fi
   printf '%s\n' "$new" > "$file"
 }
+
+# Prints "ID PEER CLIENT" for each node whose settings this script writes.
+generated_addresses() {
+  local id
+  for id in "${ids[@]}"; do
+    if [ "$conf_folder" = "$here" ] || is_generated "$data/node$id.yaml"; then
+      say "$id 127.0.0.1:$(peer_port "$id" "$base") 127.0.0.1:$(client_port "$id" "$base")"
+    fi
+  done
+}

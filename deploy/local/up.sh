@@ -340,6 +340,7 @@ if ! await_status "$deadline" is_up "${kv[@]}" --cluster "$cluster"; then
   exit 1
 fi
 say "$table"
+if [ "$has_changed" = yes ]; then update_members "$(generated_addresses)"; fi
 
 # This reads the nodes' logs instead of trying ports. An open port may belong to another program, and the user may have changed the settings.
 listener() { # SETTING: prints HOST:PORT of the first node that has this listener

@@ -214,8 +214,7 @@ recorded_members() {
   done
 }
 
-check_inventory() {
-  local records
+check_inventory() { # sets $records
   records="$(recorded_members)" || exit 1
   if [ "$dry_run" = yes ]; then
     say "$records" # the commands
@@ -285,6 +284,7 @@ deploy() {
   done
   rolling_restart "$stopped" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else say "$table"; fi
+  if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
 }
 
 await_leader() {

@@ -43,6 +43,14 @@ $(grep -vxF -e "$theirs" <<< "$ours" | sed 's/^/  these options give: /')"
 
 without_members() { sed -e '/^  - {id: /d' -e '/^[[:space:]]*#/d' -e '/^[[:space:]]*$/d'; }
 
+members_of_inventory() { # in the form that update_members takes
+  local i
+  for ((i = 0; i < ${#ids[@]}; i++)); do
+    say "${ids[i]} ${addresses[i]}:$(peer_port "${ids[i]}" "$base_port") ${addresses[i]}:$(client_port "${ids[i]}" "$base_port")" \
+      "${regions[i]} ${priorities[i]:-0}"
+  done
+}
+
 run_kv() { on_any_node kv "$cluster" "$@"; }
 
 join_node() { # ID MORE_ARGUMENTS

@@ -136,6 +136,27 @@ final class ClusterChangesTest {
                 .isEqualTo(exitCode == 1);
     }
 
+    @Test
+    void onlyMembersThatDifferAreUpdated() throws Exception {
+        Files.writeString(scratch.resolve("listing"), """
+                NODE  ROLE   PEER  CLIENT  REGION  PRIORITY  LAG
+                0     VOTER  a:1   a:2     eu      0         0
+                2     VOTER  b:1   b:2     eu      10        0
+                3     VOTER  c:1   c:22    -       0         0
+                """);
+        Shell updated = run("""
+                run_kv() { if [ $# -eq 1 ]; then cat listing; else echo "$*" >> changes; fi; }
+                update_members '0 a:1 a:2 eu 0
+                2 b:1 b:2 eu 1
+                3 c:1 c:2'
+                """);
+        assertThat(updated.exitCode()).as(updated.output()).isZero();
+        assertThat(Files.readAllLines(scratch.resolve("changes")))
+                .containsExactly(
+                        "members update 2 --peer b:1 --client b:2 --region eu --priority 1",
+                        "members update 3 --peer c:1 --client c:2");
+    }
+
     private Shell change(String variables, String command, String members) throws Exception {
         writeConfiguration(0, "9 1", "0 2 3");
         Files.writeString(scratch.resolve("listing"), "NODE ROLE\n" + rows(members, "VOTER", "%s %s h:1 h:2\n"));
