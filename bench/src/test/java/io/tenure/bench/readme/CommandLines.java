@@ -33,7 +33,7 @@ final class CommandLines {
             "useradd");
 
     /** Folders that exist once a cluster has run. */
-    private static final String DATA = "assignment/";
+    private static final Pattern DATA = Pattern.compile("(assignment|data)/");
 
     private final Path scratch;
     private final String java;
@@ -78,7 +78,9 @@ final class CommandLines {
                 return "no option " + argument + " in: " + help;
             }
             // An absolute path names a file on the reader's machine.
-            boolean isInRepository = argument.contains("/") && !argument.startsWith("/") && !argument.startsWith(DATA);
+            boolean isInRepository = argument.contains("/")
+                    && !argument.startsWith("/")
+                    && !DATA.matcher(argument).lookingAt();
             if (isInRepository && !Files.exists(Readme.ROOT.resolve(argument))) {
                 return "there is no file " + argument;
             }
