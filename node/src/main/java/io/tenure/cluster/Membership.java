@@ -27,8 +27,15 @@ public final class Membership {
     private final String listedIn;
     private final List<Runnable> listeners = new ArrayList<>();
 
-    /** Nodes that were admitted because they know a newer configuration, which this node may need from them. */
-    private final SortedMap<Integer, HostPort> strangers = new TreeMap<>();
+    /**
+     * The addresses that nodes with a newer configuration have stated. They may be new members or have moved, and this node can get that
+     * configuration only if it responds to them.
+     */
+    private final SortedMap<Integer, Stated> stated = new TreeMap<>();
+
+    private record Stated(HostPort address, EntryId configuration) {}
+
+    private Runnable onLostData = () -> {};
 
     private MemberView view;
 
@@ -71,7 +78,9 @@ public final class Membership {
 
     public void follow(MemberView next) {
         view = next;
-        strangers.keySet().removeIf(id -> next.contacts().containsKey(id) || isRemoved(id));
+        stated.entrySet()
+                .removeIf(each -> isRemoved(each.getKey())
+                        || (next.contacts().containsKey(each.getKey()) && !isNewer(each.getValue().configuration)));
         known.forget(this::isRemoved);
         listeners.forEach(Runnable::run);
     }
@@ -79,7 +88,7 @@ public final class Membership {
     /** The nodes to keep a connection to. A removed node has none. */
     public SortedSet<Integer> peers() {
         SortedSet<Integer> peers = new TreeSet<>(view.contacts().keySet());
-        peers.addAll(strangers.keySet());
+        peers.addAll(stated.keySet());
         peers.removeIf(
                 id -> view.isRemoved() || id == self.nodeId() || addressesOf(id).isEmpty());
         return peers;
@@ -89,7 +98,7 @@ public final class Membership {
     public List<HostPort> addressesOf(int peer) {
         Member member = view.contacts().get(peer);
         HostPort inLog = member == null || member.peerAddress().isEmpty() ? null : HostPort.parse(member.peerAddress());
-        return Stream.of(listedAddresses.get(peer), inLog, strangers.get(peer))
+        return Stream.of(listedAddresses.get(peer), inLog, stated.containsKey(peer) ? stated.get(peer).address : null)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
@@ -133,14 +142,15 @@ public final class Membership {
      * Why a peer that states these founding members must be refused, or null. An older release states none. The lists matter only while
      * one of the two nodes could still be elected by its list.
      */
-    public String objectionToFounders(int peer, List<Integer> stated, boolean hasChanged, boolean isRejoining) {
+    public String objectionToFounders(int peer, List<Integer> theirs, boolean hasChanged, boolean isRejoining) {
         List<Integer> founders = view.current().founders();
         boolean ownHasChanged = !view.current().isFounding();
-        boolean isMoot = (hasChanged && (ownHasChanged || self.rejoining())) || (ownHasChanged && isRejoining);
-        if (isMoot || stated.isEmpty() || stated.equals(founders)) {
+        boolean bothFollowTheLog = hasChanged && ownHasChanged;
+        boolean oneRejoinsTheOther = (hasChanged && self.rejoining()) || (ownHasChanged && isRejoining);
+        if (bothFollowTheLog || oneRejoinsTheOther || theirs.isEmpty() || theirs.equals(founders)) {
             return null;
         }
-        return "node " + peer + " has members " + stated + " in its settings, but node " + self.nodeId() + " has "
+        return "node " + peer + " has members " + theirs + " in its settings, but node " + self.nodeId() + " has "
                 + founders + " in " + listedIn + ". Two different lists could elect two leaders. To recover: give"
                 + " all nodes the list that the cluster was created with, and add nodes with \"tenure join\"";
     }
@@ -148,26 +158,56 @@ public final class Membership {
     /** Why the sender is not a peer, or null. */
     public String objectionToStranger(Hello hello) {
         int from = hello.getNodeId();
-        if (view.contacts().containsKey(from) || strangers.containsKey(from)) {
+        if (view.contacts().containsKey(from) || stated.containsKey(from)) {
             return null;
         }
-        EntryId stated = new EntryId(hello.getConfigurationIndex(), hello.getConfigurationTerm());
-        boolean isNewer = stated.index() > 0 && !view.current().position().isAtLeastAsUpToDateAs(stated);
         boolean isValid =
                 from >= 0 && from <= Configuration.NODE_ID_MAX && RedisAddresses.parse(hello.getPeerAddress()) != null;
-        return isNewer && isValid && strangers.size() < Configuration.MEMBERS_MAX
+        return isNewer(configurationOf(hello)) && isValid && stated.size() < Configuration.MEMBERS_MAX
                 ? null
                 : "node " + from + " is not a member; members are "
                         + view.current().ids();
     }
 
-    /** The sender was admitted. If it is a stranger, this node connects to it too, because replies use another connection. */
+    /** The sender was admitted. If it knows more, this node also tries the address that it states, because replies use another connection. */
     public void onAdmitted(Hello hello) {
         int from = hello.getNodeId();
         HostPort address = RedisAddresses.parse(hello.getPeerAddress());
-        if (address != null && !view.contacts().containsKey(from) && !address.equals(strangers.put(from, address))) {
+        if (address != null && isNewer(configurationOf(hello))) {
+            stated.put(from, new Stated(address, configurationOf(hello)));
             listeners.forEach(Runnable::run);
         }
+    }
+
+    private static EntryId configurationOf(Hello hello) {
+        return new EntryId(hello.getConfigurationIndex(), hello.getConfigurationTerm());
+    }
+
+    private boolean isNewer(EntryId configuration) {
+        return configuration.index() > 0 && !view.current().position().isAtLeastAsUpToDateAs(configuration);
+    }
+
+    /** {@code listener} runs when {@link #objectionToOwnData} finds that this node has lost its data. */
+    public void onLostData(Runnable listener) {
+        onLostData = listener;
+    }
+
+    /**
+     * Why this node must not run, or null. The only founder of a cluster writes its first change itself. If a peer knows of a change and
+     * this node does not, then this node has started empty in the place of a member, and is serving as a second cluster.
+     */
+    public String objectionToOwnData(Hello hello) {
+        boolean runsAlone = view.current().isFounding()
+                && view.current().ids().equals(List.of(self.nodeId()))
+                && self.bootId() != 0;
+        if (!runsAlone
+                || self.rejoining()
+                || hello.getConfigurationIndex() == 0
+                || hello.getTargetNodeId() != self.nodeId()) {
+            return null;
+        }
+        onLostData.run();
+        return "node " + self.nodeId() + " has lost its data, and has started as a new cluster of one";
     }
 
     /** Whether a refusal proves that this node was removed. That is final, so a node of a namesake cluster must not be believed. */

@@ -2,6 +2,7 @@ package io.tenure.config;
 
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Configuration;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -32,6 +33,14 @@ public final class NewNodeSettings {
         text = SettingsFile.text(file);
         namedId = new SettingsParser(file, text).namedId();
         provisional();
+    }
+
+    /** The settings of a node that {@code tenure join} starts, for a command that needs no addresses. Empty if the file lists members. */
+    public static Optional<NewNodeSettings> withoutAddresses(String file) {
+        return new SettingsParser(file, SettingsFile.text(file)).listsMembers()
+                ? Optional.empty()
+                : Optional.of(new NewNodeSettings(
+                        file, new Flags(new HostPort("unknown", 1), new HostPort("unknown", 2), null, null)));
     }
 
     /** The {@code nodeId} in the file. */

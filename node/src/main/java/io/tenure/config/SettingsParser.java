@@ -37,6 +37,10 @@ final class SettingsParser {
         return settings(nodeId, () -> members(nodeId), true);
     }
 
+    boolean listsMembers() {
+        return top.has("members");
+    }
+
     OptionalInt namedId() {
         return top.has("nodeId")
                 ? OptionalInt.of(top.whole("nodeId", 0, Configuration.NODE_ID_MAX))

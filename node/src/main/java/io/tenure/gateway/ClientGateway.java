@@ -6,7 +6,6 @@ import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
 import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
-import io.tenure.model.MembersCall;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.model.WritesDone;

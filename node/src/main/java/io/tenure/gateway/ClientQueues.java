@@ -3,7 +3,6 @@ package io.tenure.gateway;
 import io.tenure.model.BackupRead;
 import io.tenure.model.CommitTimes;
 import io.tenure.model.HistoryFeed;
-import io.tenure.model.MembersCall;
 import io.tenure.model.Response;
 import io.tenure.raft.Input;
 import io.tenure.stage.Inbox;

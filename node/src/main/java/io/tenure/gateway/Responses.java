@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.MemberCodec;
@@ -15,6 +16,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
@@ -83,9 +85,13 @@ final class Responses {
     }
 
     ClientReply members(long requestId, Response.Members members) {
-        return answer(requestId, Outcome.DONE, members.term(), cluster.nodeId())
-                .setMembers(members.reply())
-                .build();
+        try {
+            return answer(requestId, Outcome.DONE, members.term(), cluster.nodeId())
+                    .setMembers(MembersReply.parseFrom(members.reply()))
+                    .build();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the Raft agent has made an invalid response", e);
+        }
     }
 
     boolean isRemoved() {

@@ -1,6 +1,5 @@
 package io.tenure.model;
 
-import io.tenure.protocol.proto.MembersReply;
 import java.util.List;
 
 /** A response that is queued for the network thread, to one request or to all writes of a batch. */
@@ -31,8 +30,9 @@ public sealed interface Response
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
 
-    /** The leader's response to a {@link MembersCall}. */
-    record Members(long ticket, long term, MembersReply reply) implements Response {}
+    /** The leader's response to a request about the members, as a serialized {@code MembersReply}. */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
+    record Members(long ticket, long term, byte[] reply) implements Response {}
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}

@@ -25,7 +25,7 @@ public record Event(Kind kind, int node, long term) {
         REJOINED,
         /** This leader commits nothing though writes wait, and leaves it to others. */
         COMMITS_NOTHING,
-        /** This node holds nothing and knows of no leader, and not all members have been heard of ({@link Raft#awaitedMembers}). */
+        /** This node holds nothing and knows of no leader, or it rejoins, and not all members have been heard of ({@link Raft#awaitedMembers}). */
         AWAITS_MEMBERS;
 
         /** Whether {@code dump.txt} has words for it. */

@@ -26,8 +26,7 @@ final class Followers {
         List<Progress> next = new ArrayList<>();
         for (int id : configuration.idsOf(member -> member.id() != node.self())) {
             Progress known = of(id);
-            Progress follower =
-                    known == null ? new Progress(id, 0, nextIndex, node.parameters.inflightBytesMax()) : known;
+            Progress follower = known == null ? new Progress(id, nextIndex, node.parameters.inflightBytesMax()) : known;
             follower.slot = configuration.slotOf(id);
             next.add(follower);
         }

@@ -201,7 +201,9 @@ final class Handover {
         if (!isNear || follower.isLagging()) {
             return Outcome.TARGET_BEHIND;
         }
-        return follower.isDiskFull() ? Outcome.TARGET_FULL : null;
+        // A leader that is being removed must go even so. Its successor completes the change from the disk reserve.
+        boolean stays = node.configuration().member(node.self()).isInNewHalf();
+        return follower.isDiskFull() && stays ? Outcome.TARGET_FULL : null;
     }
 
     private void ready(long ticket) {

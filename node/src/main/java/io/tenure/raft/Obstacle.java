@@ -22,7 +22,7 @@ public record Obstacle(Kind kind, List<Integer> nodes) {
         LEARNER_FULL,
         /** The learner is more than an election timeout behind. */
         LEARNER_BEHIND,
-        /** Without these voters, which do not respond, the configuration has no quorum. */
+        /** Without these voters, which do not respond or lag far behind, the configuration has no quorum. */
         NO_QUORUM
     }
 

@@ -56,9 +56,8 @@ final class Progress {
     /** Of a learner: it has all that the leader's log had at this time. */
     private long caughtUpNanos = LeaderLease.NEVER;
 
-    Progress(int peer, int slot, long nextIndex, long inflightBytesMax) {
+    Progress(int peer, long nextIndex, long inflightBytesMax) {
         this.peer = peer;
-        this.slot = slot;
         this.nextIndex = nextIndex;
         this.inflightBytesMax = inflightBytesMax;
     }

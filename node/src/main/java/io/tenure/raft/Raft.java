@@ -286,9 +286,9 @@ public final class Raft {
         return node.timing();
     }
 
-    /** Members that this node must hear before it may stand, as it holds nothing (see {@link Bootstrap}); else empty. */
+    /** Members that this node must hear before it may stand, as it holds nothing ({@link Bootstrap}) or rejoins; else empty. */
     public List<Integer> awaitedMembers() {
-        return voter.bootstrap().awaited();
+        return rejoining != null ? rejoining.awaited() : voter.bootstrap().awaited();
     }
 
     /** Whether this node has forgotten its votes, so that it gives none yet. */

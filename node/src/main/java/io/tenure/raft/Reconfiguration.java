@@ -28,9 +28,10 @@ final class Reconfiguration {
                 return Obstacle.of(kind, learner);
             }
         }
-        return next.isQuorum(this::responds)
+        return next.isQuorum(member -> counts(member, next))
                 ? null
-                : new Obstacle(Obstacle.Kind.NO_QUORUM, next.idsOf(member -> member.votes() && !responds(member.id())));
+                : new Obstacle(
+                        Obstacle.Kind.NO_QUORUM, next.idsOf(member -> member.votes() && !counts(member.id(), next)));
     }
 
     /** Otherwise two leaders could append different changes whose quorums share no node. */
@@ -53,8 +54,10 @@ final class Reconfiguration {
         return isNear && !learner.isLagging() ? null : Obstacle.Kind.LEARNER_BEHIND;
     }
 
-    private boolean responds(int member) {
-        return member == node.self() || leader.isAnsweredBy(leader.progressOf(member));
+    /** A rejoining voter responds, but says that it lags. It cannot vote, so a new majority must not depend on it. */
+    private boolean counts(int member, Configuration next) {
+        Progress follower = leader.progressOf(member);
+        return member == node.self() || (leader.isAnsweredBy(follower) && !(next.isJoint() && follower.isLagging()));
     }
 
     /** Whether a joint configuration is committed, so that the change can be completed. */

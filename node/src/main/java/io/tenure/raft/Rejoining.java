@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Releases;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +11,7 @@ import java.util.TreeSet;
 /**
  * A node that has lost its files, or whose operator has it begin anew: it may have voted, promised leases and acknowledged
  * entries, and has forgotten all of it (docs/internals/lease.md, 7.2). While this lasts the node gives no vote and no pre-vote and does
- * not stand; and until every other voter has told it its term, it does not answer leaders either. From then on it follows like
+ * not stand; and until every other member has told it its term, it does not answer leaders either. From then on it follows like
  * any other: what it acknowledges and promises counts. It ends when it has caught up with a leader. Why that is sound, as long
  * as those who have forgotten are fewer than half:
  *
@@ -40,7 +41,7 @@ import java.util.TreeSet;
  * from boot on this node's clock: the promise was made before that.
  *
  * <p><em>Changed members.</em> The node may have voted for a member that its settings and its log do not list. So each answer reports the
- * configurations in force, and "every other voter" means all voters and learners of the newest that any peer has reported. Whoever
+ * configurations in force, and the members are all voters and learners of the newest that any peer has reported. Whoever
  * committed a later one needed a majority of those, so one of them reports it.
  *
  * <p>A restart in between begins anew; what was promised meanwhile is shorter. Confined to the core's thread.
@@ -57,6 +58,7 @@ final class Rejoining {
     /** Peers that have connected. They may be the only ones left that this node can ask. */
     private final Set<Integer> connected = new TreeSet<>();
 
+    private List<Integer> awaited = List.of();
     private boolean isSilent = true;
     /** What this life asks for; an answer to a former one, which may still be under way, tells nothing of what that one did. */
     private final long questionTerm;
@@ -82,6 +84,11 @@ final class Rejoining {
         return isSilent;
     }
 
+    /** The members that have yet to answer, once any has. */
+    List<Integer> awaited() {
+        return awaited;
+    }
+
     /** When to call {@link #onTick}. */
     long wakeAtNanos() {
         return asks() ? askDueNanos : Long.MAX_VALUE;
@@ -98,6 +105,9 @@ final class Rejoining {
             Set<Integer> peers =
                     new TreeSet<>(node.members.view(isSilent).contacts().keySet());
             peers.addAll(connected);
+            if (!awaited.isEmpty()) {
+                node.event(Event.Kind.AWAITS_MEMBERS, node.self(), node.term());
+            }
             node.sendToAll(peers, new Message.RequestVote(questionTerm, true, EntryId.NONE));
         }
     }
@@ -118,12 +128,12 @@ final class Rejoining {
             inForce = newer(inForce, reported);
         }
         inForce.forEach(node.members::addHint);
-        Set<Integer> awaited = ConfigurationLog.everyone(inForce);
-        awaited.remove(node.self());
+        awaited = new ArrayList<>(ConfigurationLog.everyone(inForce));
+        awaited.removeIf(member -> member == node.self() || answers.containsKey(member));
         // A node that is a quorum by itself may have committed changes that nobody else knows of.
         Configuration newest = inForce.get(inForce.size() - 1);
         boolean wasAlone = newest.idsOf(Member::isInNewHalf).equals(List.of(node.self()));
-        isSilent = wasAlone || !answers.keySet().containsAll(awaited);
+        isSilent = wasAlone || !awaited.isEmpty();
     }
 
     /** Of two reports of the same configuration, the one that knows it to be committed is newer. */

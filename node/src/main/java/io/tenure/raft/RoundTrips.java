@@ -23,11 +23,11 @@ final class RoundTrips {
     private long[] sampledNanos;
     private long[][] answeredNanos;
 
-    RoundTrips(int voters) {
-        samples = new long[voters][SAMPLES_MAX];
-        count = new long[voters];
-        sampledNanos = new long[voters];
-        answeredNanos = new long[voters][SAMPLES_MAX];
+    RoundTrips(int members) {
+        samples = new long[members][SAMPLES_MAX];
+        count = new long[members];
+        sampledNanos = new long[members];
+        answeredNanos = new long[members][SAMPLES_MAX];
     }
 
     /** Keeps the samples of the members that stay; {@code oldSlots} is from {@link Configuration#slotsIn}. */
@@ -49,7 +49,7 @@ final class RoundTrips {
     }
 
     /**
-     * The voter has answered at {@code now} what was sent at {@code sentNanos}. Answers that come together were held up together,
+     * The member has answered at {@code now} what was sent at {@code sentNanos}. Answers that come together were held up together,
      * by one pause: the last of them tells how long it takes without.
      */
     void onAnswer(int slot, long now, long sentNanos) {
@@ -94,7 +94,7 @@ final class RoundTrips {
         return sorted[(sorted.length * 99 + 99) / 100 - 1];
     }
 
-    /** The longest that any of the voters needs, or {@link #UNKNOWN} if none is known. */
+    /** The longest that any of the members needs, or {@link #UNKNOWN} if none is known. */
     long longestNanos() {
         long longest = UNKNOWN;
         for (int slot = 0; slot < count.length; slot++) {

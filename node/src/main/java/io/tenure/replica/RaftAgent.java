@@ -60,6 +60,7 @@ final class RaftAgent implements Stage {
     private final Published published;
     private final NodeListener listener;
     private final SnapshotSchedule snapshots;
+    private final int self;
     private final Members members;
     private final LeaderPlacement placement;
     private final RaftMeter meter;
@@ -104,6 +105,7 @@ final class RaftAgent implements Stage {
         this.snapshots = state.snapshots();
         this.store = state.store();
         this.published = state.published();
+        this.self = rules.self();
         this.members = members;
         this.placement = members.placement();
         this.raft = raft;
@@ -373,8 +375,15 @@ final class RaftAgent implements Stage {
 
     private void logAwaited(List<Integer> silent) {
         awaitedTimes++;
-        if (awaitedTimes >= AWAITED_TIMES_MIN && !silent.equals(awaited)) {
-            awaited = silent;
+        if (awaitedTimes < AWAITED_TIMES_MIN || silent.equals(awaited)) {
+            return;
+        }
+        awaited = silent;
+        if (raft.isRejoining()) {
+            LOGGER.warn(
+                    "this node cannot rejoin until members {} have responded, even if they are learners. Start them, or remove them with \"kv members remove\"",
+                    silent);
+        } else {
             LOGGER.warn(
                     "no leader yet: this node has no data, and members {} have not responded. Start them,"
                             + " because they may have data. If one of them has never stored any, you can instead stop"
@@ -396,6 +405,7 @@ final class RaftAgent implements Stage {
     private void publishMembers() {
         if (members.publisher().publish(raft.members())) {
             placement.follow(raft.configuration());
+            snapshots.follow(raft.members().current(), self);
         }
     }
 

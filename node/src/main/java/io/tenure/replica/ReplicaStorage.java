@@ -116,10 +116,9 @@ final class ReplicaStorage {
         queues = new LogQueues(
                 wakeups, files.time().read(replay.time(recovery.log().last().term())));
         queues.commitIndex.set(recovery.commitIndex());
-        List<Integer> ids = members.view().current().ids();
         schedule = new SnapshotSchedule(
                 settings.snapshots().everyLogBytes(),
-                SnapshotSchedule.lateShare(Math.max(0, ids.indexOf(settings.nodeId())), ids.size()),
+                0, // The Raft agent sets the share once it knows the members.
                 recovery.snapshot(),
                 journal.snapshotBytes(),
                 replay.committedBytes());

@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.raft.Configuration;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import java.util.List;
@@ -18,7 +19,7 @@ final class SnapshotSchedule {
     private static final int WORTH_SHARE = 64;
 
     private final long everyLogBytes;
-    private final double lateShare;
+    private double lateShare;
     private long committedBytes;
     /** Whether it is out of step with the other members' already. */
     private boolean inTurn;
@@ -57,6 +58,12 @@ final class SnapshotSchedule {
     /** The share for one of {@code members}: they are spread evenly, and never in step with one that has no share. */
     static double lateShare(int place, int members) {
         return (place + 0.5) / members;
+    }
+
+    /** Takes this node's share from its position among the members. */
+    void follow(Configuration members, int self) {
+        lateShare =
+                lateShare(Math.max(0, members.slotOf(self)), members.members().size());
     }
 
     /** A snapshot that reaches this index is needed: by a damaged peer, or to make room on a full disk. */

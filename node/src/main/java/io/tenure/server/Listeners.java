@@ -16,6 +16,7 @@ import io.tenure.config.SettingsRedis;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
+import io.tenure.storage.format.StorageException;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.ClientServer;
 import io.tenure.transport.client.ClientServerLimits;
@@ -50,6 +51,7 @@ final class Listeners {
 
     private final Settings settings;
     private final Network network;
+    private final Consumer<Throwable> onFailure;
     private final List<RedisPort> redisPorts = new ArrayList<>();
     private PeerLinks links;
     private PeerServer peers;
@@ -57,7 +59,9 @@ final class Listeners {
     /** Null until it listens. Any thread may read it. */
     private volatile ClientServer clients;
 
-    Listeners(Settings settings, Network network) {
+    /** {@code onFailure} is called on the event loop if a peer shows that this node must stop. */
+    Listeners(Settings settings, Network network, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.settings = settings;
         this.network = network;
     }
@@ -70,6 +74,11 @@ final class Listeners {
                 known,
                 settings.memberIds(),
                 settings.source().fileName());
+        membership.onLostData(() -> onFailure.accept(new StorageException("Other nodes know node " + self.nodeId()
+                + " as a member of a larger cluster, but " + settings.nodeFolder()
+                + " has none of that cluster's data. This node has stopped,"
+                + " because it was serving as a separate cluster. To recover: mount the right disk. If the data is lost, move that directory"
+                + " away and replace the member, as docs/members.md#replace-a-machine describes")));
         PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
         links = new PeerLinks(network, membership, limits, new SplittableRandom(), linkEvents);
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);

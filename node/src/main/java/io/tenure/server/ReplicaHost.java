@@ -71,7 +71,7 @@ final class ReplicaHost implements AutoCloseable {
         this.process = process;
         this.fsyncTimes = fsyncTimes;
         this.onFailure = onFailure;
-        listeners = new Listeners(settings, process.network());
+        listeners = new Listeners(settings, process.network(), this::fail);
         runners = new StageRunners(process.network(), this::fail);
     }
 

@@ -23,8 +23,9 @@ public final class HandshakeValidator {
      * @param revisionBefore {@code KnownPeers.revision()} when it came
      */
     public HelloReply validatePeer(Hello hello, Membership membership, int revisionBefore) {
-        String wrong = wrongWithPeer(hello, membership, revisionBefore);
-        boolean isRemoved = wrong != null && wrong.equals(removed(hello.getNodeId()));
+        String otherCluster = wrongWithCluster(hello, membership);
+        boolean isRemoved = otherCluster == null && membership.isRemoved(hello.getNodeId());
+        String wrong = otherCluster != null ? otherCluster : wrongWithMember(hello, membership, revisionBefore);
         return membership
                 .addTo(wrong == null ? accept() : refuse(wrong))
                 .setRemoved(isRemoved)
@@ -71,7 +72,7 @@ public final class HandshakeValidator {
                         revisionBefore);
     }
 
-    private String wrongWithPeer(Hello hello, Membership membership, int revisionBefore) {
+    private String wrongWithCluster(Hello hello, Membership membership) {
         String wrong = wrongWithVersion(hello);
         if (wrong != null) {
             return wrong;
@@ -83,18 +84,25 @@ public final class HandshakeValidator {
             return otherCluster(hello);
         }
         int from = hello.getNodeId();
-        String otherMembers = membership.objectionToUid(from, hello.getClusterUid());
+        String otherMembers = membership.objectionToOwnData(hello);
+        if (otherMembers == null) {
+            otherMembers = membership.objectionToUid(from, hello.getClusterUid());
+        }
         if (otherMembers == null) {
             otherMembers = membership.objectionToFounders(
                     from, hello.getMembersList(), hello.getConfigurationIndex() > 0, hello.getRejoining());
         }
-        if (otherMembers != null) {
-            return otherMembers;
-        }
+        return otherMembers;
+    }
+
+    private String wrongWithMember(Hello hello, Membership membership, int revisionBefore) {
+        int from = hello.getNodeId();
         if (from == self.nodeId()) {
             return "node id " + from + " is this node's own; each node needs a different nodeId";
         }
-        String notMember = membership.isRemoved(from) ? removed(from) : membership.objectionToStranger(hello);
+        String notMember = membership.isRemoved(from)
+                ? "node " + from + " has been removed from the cluster"
+                : membership.objectionToStranger(hello);
         if (notMember != null) {
             return notMember;
         }
@@ -107,10 +115,6 @@ public final class HandshakeValidator {
                         new KnownPeer(from, hello.getIncarnation(), hello.getBootCount(), hello.getBootId()),
                         hello.getRejoining(),
                         revisionBefore);
-    }
-
-    private static String removed(int node) {
-        return "node " + node + " has been removed from the cluster";
     }
 
     private String wrongWithClient(Hello hello, String objection) {

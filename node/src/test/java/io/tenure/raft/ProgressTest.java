@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link Progress}: probing, pipelining within a window, and what ends either; then the same through a leader. */
 final class ProgressTest {
-    private final Progress progress = new Progress(1, 1, 5, 100);
+    private final Progress progress = new Progress(1, 5, 100);
 
     @Test
     void aProbeIsOneMessageAtATime() {

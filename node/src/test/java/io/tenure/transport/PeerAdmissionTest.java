@@ -71,6 +71,19 @@ final class PeerAdmissionTest {
     }
 
     @Test
+    void aMemberThatHasMovedMeanwhileIsDialedAtTheAddressThatItStates() {
+        Member moved = new Member(3, Member.Role.VOTER, "moved:1", "moved:2", "", 0, 0, false);
+        MemberView newer = MemberView.of(
+                CHANGED.withMembers(List.of(voter(0), voter(2), moved)).at(new EntryId(20, 1)));
+        Membership stale = node(2, MemberView.of(CHANGED));
+        stale.onAdmitted(hello(node(3, newer)));
+        stale.follow(MemberView.of(CHANGED));
+        assertThat(stale.addressesOf(3)).containsExactly(new HostPort("log3", 1), new HostPort("moved", 1));
+        stale.follow(newer);
+        assertThat(stale.addressesOf(3)).containsExactly(new HostPort("moved", 1));
+    }
+
+    @Test
     void aStrangerWithoutANewerConfigurationIsRefused() {
         HelloReply reply = connect(node(7, MemberView.of(CHANGED)), node(2, MemberView.of(CHANGED)));
         assertThat(reply.getReason()).isEqualTo("node 7 is not a member; members are [0, 2, 3]");

@@ -22,7 +22,7 @@ public final class LeaderLease {
     private int selfSlot;
     private final ClockDrift clock;
     private long[] ackSendNanos;
-    /** By voter: how long its promises may be trusted, those to be kept for longest. */
+    /** By member: how long its promises may be trusted, those to be kept for longest. */
     private long[] ackEndNanos;
 
     private long[] ackSeq;
@@ -105,7 +105,7 @@ public final class LeaderLease {
     }
 
     /**
-     * A voter answered message {@code answered} in this term; {@code granted} if it made the promise.
+     * A member answered message {@code answered} in this term; {@code granted} if it made the promise.
      *
      * @return when that message was sent, or {@link #NEVER} if that is not known any more
      */
@@ -168,7 +168,7 @@ public final class LeaderLease {
         return reached == NEVER ? none : reached;
     }
 
-    /** Whether this voter has granted a promise to a message sent at {@code sinceNanos} or later. */
+    /** Whether this member has granted a promise to a message sent at {@code sinceNanos} or later. */
     public boolean hasPromisedSince(int slot, long sinceNanos) {
         return ackSendNanos[slot] != NEVER && ackSendNanos[slot] - sinceNanos >= 0;
     }

@@ -2,9 +2,9 @@ package io.tenure.replica.members;
 
 import io.tenure.cluster.MemberCodec;
 import io.tenure.cluster.MemberFormats;
+import io.tenure.gateway.MembersCall;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
-import io.tenure.model.MembersCall;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.protocol.Limits;
@@ -67,7 +67,10 @@ public final class MemberRequests {
         try {
             Optional<String> waitingFor =
                     ChangePlan.isChange(call.request()) ? proceed(call.request(), step) : Optional.empty();
-            return new Response.Members(call.ticket(), raft.currentTerm(), reply(call.request(), waitingFor));
+            return new Response.Members(
+                    call.ticket(),
+                    raft.currentTerm(),
+                    reply(call.request(), waitingFor).toByteArray());
         } catch (ChangePlan.RefusedException e) {
             return new Response.Invalid(call.ticket(), OneLine.of(e.getMessage(), Limits.REASON_CHARS_MAX));
         }
@@ -77,8 +80,7 @@ public final class MemberRequests {
     private Optional<String> proceed(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
         Configuration current = raft.configuration();
         if (!hasAppliedOwnEntry() || raft.lease() == null) {
-            return Optional.of(describe(
-                    new Obstacle(raft.holdsRequests() ? Obstacle.Kind.TRANSFER : Obstacle.Kind.NEW_LEADER, List.of())));
+            return Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
         }
         if (current.isJoint() || current.position().index() > raft.commitIndex()) {
             return Optional.of(describeCommit(current));
@@ -169,7 +171,8 @@ public final class MemberRequests {
                 who + " does not respond to the leader; check that it runs and that its peer port is reachable";
             case LEARNER_FULL -> who + " has too little disk space or memory for the data";
             case LEARNER_BEHIND -> who + " is catching up";
-            case NO_QUORUM -> "there would be no majority without " + who + ", from which the leader gets no response";
+            case NO_QUORUM ->
+                "there would be no majority without " + who + ", which the leader finds down or far behind";
         };
     }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * What a data directory says of the members before its log is replayed. This is the only place where the list in the settings becomes a
- * configuration.
+ * What a data directory says of the members before its log is replayed. It decides whether the list in the settings is the
+ * founding configuration.
  *
  * @param founding the configuration until the log has one
  * @param cached the newest configuration that the node has heard of; null if there is none
@@ -50,9 +50,11 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
     public static MemberView read(Settings settings, Disk disk) {
         StateFiles files = StateFiles.of(disk, settings.nodeFolder(), settings.nodeId());
         ConfigurationFile file = requireNotRemoved(settings, files.configuration());
-        Configuration known = Optional.ofNullable(file.configuration())
-                .or(() -> LoggedMembers.find(disk, settings.nodeFolder()))
-                .orElse(null);
+        Configuration known = file.configuration();
+        if (known == null || known.members().size() == 1) {
+            // The file is not written while the disk is full, so only the log can say that this node is alone.
+            known = LoggedMembers.find(disk, settings.nodeFolder()).orElse(known);
+        }
         if (known != null) {
             return of(settings, known.founders(), known).view();
         }

@@ -7,7 +7,6 @@ import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,12 +60,24 @@ final class JoinCommand implements Callable<Integer> {
                             + " voter, and replaces the member that has its address. The first node of the list founds the cluster if all others are new.")
     private boolean isAuto;
 
+    @Option(
+            names = "--check",
+            description =
+                    "Validate the settings and the options, print a summary, and exit without contacting the cluster.")
+    private boolean isCheck;
+
     @Override
     public Integer call() throws Exception {
-        List<HostPort> addresses = Stream.concat(cluster.stream(), cluster.isEmpty() ? Stream.of("") : Stream.empty())
-                .map(text -> node.address("--cluster", text))
-                .toList();
+        List<HostPort> addresses =
+                cluster.stream().map(text -> node.address("--cluster", text)).toList();
+        node.require(!addresses.isEmpty(), "--cluster has no address");
         NewNodeSettings file = node.load(conf);
+        if (isCheck) {
+            return main.check(
+                    file.as(Joiner.existingId(new FileDisk(), file)
+                            .orElse(file.provisional().nodeId())),
+                    conf);
+        }
         Main.logFrom(file.provisional().logLevel());
         Joiner joiner = new Joiner(new FileDisk(), file, new Joiner.Options(addresses, replaces, isAuto));
         Settings settings = joiner.register();

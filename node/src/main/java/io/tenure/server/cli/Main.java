@@ -160,14 +160,19 @@ final class Main implements Callable<Integer> {
         }
         Settings settings = Settings.load(conf);
         if (check) {
-            StoredMembers.read(settings, new FileDisk());
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(conf + " is valid");
-            out.println(settings.summary());
-            out.flush();
-            return CommandLine.ExitCode.OK;
+            return check(settings, conf);
         }
         run(settings, conf, () -> {});
+        return CommandLine.ExitCode.OK;
+    }
+
+    /** Compares the settings with the data directory and prints them. Returns the exit code. */
+    int check(Settings settings, String file) {
+        StoredMembers.read(settings, new FileDisk());
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(file + " is valid");
+        out.println(settings.summary());
+        out.flush();
         return CommandLine.ExitCode.OK;
     }
 

@@ -69,7 +69,7 @@ final class NewNodeOptions {
         return address;
     }
 
-    private void require(boolean condition, String message) {
+    void require(boolean condition, String message) {
         if (!condition) {
             throw new ParameterException(spec.commandLine(), message);
         }

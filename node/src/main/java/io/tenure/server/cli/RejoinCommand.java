@@ -1,14 +1,18 @@
 package io.tenure.server.cli;
 
 import io.tenure.command.FileNames;
+import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsTiming;
 import io.tenure.raft.Configuration;
 import io.tenure.replica.members.StoredMembers;
+import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.Rejoin;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.concurrent.Callable;
@@ -58,7 +62,8 @@ public final class RejoinCommand implements Callable<Integer> {
         if (conf.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--conf FILE is missing");
         }
-        Settings settings = Settings.load(conf);
+        Settings settings =
+                NewNodeSettings.withoutAddresses(conf).map(this::ofJoinedNode).orElseGet(() -> Settings.load(conf));
         Configuration members = StoredMembers.read(settings, disk).current();
         if (!members.isQuorum(id -> id != settings.nodeId())) {
             throw settings.source()
@@ -88,6 +93,21 @@ public final class RejoinCommand implements Callable<Integer> {
                 "Until then, do not rejoin another member, unless fewer than half of the members would be rejoining.");
         out.flush();
         return CommandLine.ExitCode.OK;
+    }
+
+    private Settings ofJoinedNode(NewNodeSettings file) {
+        String dataDir = file.provisional().dataDir();
+        try {
+            return file.as(
+                    Joiner.existingId(disk, file)
+                            .orElseThrow(
+                                    () -> new StorageException(
+                                            conf + " lists no members, and " + dataDir
+                                                    + " has no data directory that knows them."
+                                                    + " Replace the member with a new node instead, as docs/members.md#replace-a-machine describes")));
+        } catch (IOException e) {
+            throw StorageException.unusable(dataDir, e);
+        }
     }
 
     /** Does it; returns where the old folder is now, null if there was none. */

@@ -71,7 +71,7 @@ public final class Joiner {
      */
     public Settings register() throws InterruptedException {
         try {
-            OptionalInt existing = existingId();
+            OptionalInt existing = existingId(disk, file);
             if (existing.isPresent()) {
                 pending.end();
                 return file.as(existing.getAsInt());
@@ -85,11 +85,13 @@ public final class Joiner {
         }
     }
 
-    private OptionalInt existingId() throws IOException {
+    /** The ID of the node whose data directory these settings describe; empty if there is none. */
+    public static OptionalInt existingId(Disk disk, NewNodeSettings file) throws IOException {
+        String dataDir = file.provisional().dataDir();
         List<Integer> ids = new ArrayList<>();
-        for (String name : disk.exists(provisional.dataDir()) ? disk.list(provisional.dataDir()) : List.<String>of()) {
+        for (String name : disk.exists(dataDir) ? disk.list(dataDir) : List.<String>of()) {
             Matcher folder = NODE_FOLDER.matcher(name);
-            if (folder.matches() && PendingJoin.isOfMember(disk, provisional.dataDir() + '/' + name)) {
+            if (folder.matches() && PendingJoin.isOfMember(disk, dataDir + '/' + name)) {
                 ids.add(Integer.valueOf(folder.group(1)));
             }
         }
@@ -97,7 +99,7 @@ public final class Joiner {
         if (ids.size() > 1) {
             Collections.sort(ids);
             throw new JoinException(
-                    provisional.dataDir() + " has the data directories of nodes " + ids
+                    dataDir + " has the data directories of nodes " + ids
                             + ". Set nodeId, or give this node its own dataDir",
                     false);
         }
@@ -111,6 +113,11 @@ public final class Joiner {
         if (others.isEmpty() && !options.isAuto) {
             throw new JoinException(
                     "--cluster names only this node; it needs the client address of a running member", false);
+        }
+        if (options.isAuto && provisional.members().size() > 1) {
+            throw new JoinException(
+                    "with --auto, the settings must not list other nodes in members, because the first node founds a cluster of one",
+                    false);
         }
         return others;
     }

@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 final class LeaderCalls implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    private static final String OLD_RELEASE =
+            "this node runs an older release; upgrade all nodes first (docs/upgrading.md)";
+
     private final String clusterId;
     private final Set<HostPort> addresses;
 
@@ -62,6 +65,9 @@ final class LeaderCalls implements AutoCloseable {
                 left.addFirst(HostPort.parse(reply.getLeaderAddress()));
             }
         }
+        if (!problems.isEmpty() && problems.values().stream().allMatch(OLD_RELEASE::equals)) {
+            throw new JoinException(problems(), false);
+        }
         return Optional.empty();
     }
 
@@ -70,16 +76,11 @@ final class LeaderCalls implements AutoCloseable {
         try {
             connect(address);
             ClientReply reply = link.call(ClientRequest.newBuilder().setMembers(request));
-            if (reply.getOutcome() == Outcome.INVALID) {
-                boolean isOld = reply.getReason().startsWith("a request needs an operation");
-                throw new JoinException(
-                        isOld
-                                ? "the node at " + address
-                                        + " runs an older release. Upgrade all nodes first (docs/upgrading.md)"
-                                : reply.getReason(),
-                        false);
+            boolean isOld = reply.getReason().startsWith("a request needs an operation");
+            if (reply.getOutcome() == Outcome.INVALID && !isOld) {
+                throw new JoinException(reply.getReason(), false);
             }
-            problems.put(address, reply.getReason());
+            problems.put(address, isOld ? OLD_RELEASE : reply.getReason());
             return reply;
         } catch (IOException e) {
             close();

@@ -1,6 +1,5 @@
 package io.tenure.storage.entry;
 
-import io.tenure.protocol.HostPort;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
@@ -22,7 +21,11 @@ import java.util.stream.Stream;
  * Each configuration has exactly one text.
  */
 public final class ConfigurationText {
-    private static final Pattern ADDRESS = Pattern.compile("[\\w.:%\\[\\]-]{3,300}");
+    /** A name, an IPv4 address or an IPv6 address in brackets, and a port. */
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:[\\w.-]{1,253}|\\[[\\w.]{0,4}:[\\w.:%-]{1,64}\\]):[1-9]\\d{0,4}");
+
+    private static final int PORT_MAX = 65_535;
 
     public static final Pattern REGION = Pattern.compile("[A-Za-z0-9._][A-Za-z0-9._-]{0,63}");
     public static final int PRIORITY_MAX = 100;
@@ -39,17 +42,10 @@ public final class ConfigurationText {
 
     /** Whether the text is host:port in its usual form, and other machines could connect to it. */
     public static boolean isAddress(String text) {
-        try {
-            HostPort address = HostPort.parse(text);
-            boolean isWildcard =
-                    address.host().equals("0.0.0.0") || address.host().equals("::");
-            return ADDRESS.matcher(text).matches()
-                    && address.toString().equals(text)
-                    && address.port() > 0
-                    && !isWildcard;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        boolean isWildcard = text.startsWith("0.0.0.0:") || text.startsWith("[::]:");
+        return ADDRESS.matcher(text).matches()
+                && Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)) <= PORT_MAX
+                && !isWildcard;
     }
 
     /** The text without the position, which a log entry has by itself. */
@@ -117,11 +113,14 @@ public final class ConfigurationText {
         if (priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority " + priority + " is above " + PRIORITY_MAX);
         }
+        if (!isAddress(fields.group(3)) || !isAddress(fields.group(4))) {
+            throw new IllegalArgumentException("an address of node " + fields.group(1) + " is not valid");
+        }
         return new Member(
                 Integer.parseInt(fields.group(1)),
                 Member.Role.valueOf(fields.group(2).toUpperCase(Locale.ROOT)),
-                HostPort.parse(fields.group(3)).toString(),
-                HostPort.parse(fields.group(4)).toString(),
+                fields.group(3),
+                fields.group(4),
                 fields.group(5),
                 priority,
                 HexFormat.fromHexDigitsToLong(fields.group(7)),

@@ -40,6 +40,12 @@ public final class Format {
         return isUpgrade ? entry.bytes()[entry.offset() + digitAt] - '0' : 0;
     }
 
+    /** Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. */
+    public static boolean isThird(Entry entry) {
+        return entry.keyHash() == Entry.MANY_KEYS
+                && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry) || upgradeOf(entry) == THIRD);
+    }
+
     /** The format that a program must know to take the entry.  */
     public static int of(Entry entry) {
         if (entry.keyHash() == Entry.NO_KEY) {
@@ -48,7 +54,7 @@ public final class Format {
         if (entry.session() != Entry.NO_SESSION && !SessionTag.isJudged(entry.session())) {
             return FIRST;
         }
-        if (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry)) {
+        if (isThird(entry)) {
             return THIRD;
         }
         if (SessionTag.isJudged(entry.session()) && entry.length() > LineParser.STEP_BYTES) {

@@ -252,8 +252,7 @@ public final class LogAgent implements Stage {
             return 0;
         }
         int taken = waited ? group.size() : core.persists().drain(group::add, TURN_COUNT_MAX);
-        // Before the entries, so that the file is never older than the log. The core publishes members before it queues
-        // their entry.
+        // Before the entries, so that the file is not older than the log unless the disk is full.
         journal.noteMembers(peers.configurationFile(), peers.members().get());
         TimeReading time = keys.time().wanted();
         // Only a time that has gone back must precede the entries; any other does not hold them up.

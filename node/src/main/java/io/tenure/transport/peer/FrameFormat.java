@@ -5,35 +5,46 @@ import io.tenure.model.ByteStrings;
 import io.tenure.protocol.proto.Batch;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RepairReply;
+import io.tenure.raft.Entry;
 import io.tenure.storage.entry.Format;
+import java.util.function.ToIntFunction;
 
 /** Finds the {@link Format} that a frame requires. An older peer would acknowledge entries that it cannot apply. */
 final class FrameFormat {
     private FrameFormat() {}
 
-    /** Of a frame that this node has made. */
-    static int of(PeerFrame frame) {
+    /** Whether a frame that this node has made is too new for a peer. For format 2, that is decided without parsing any line. */
+    static boolean exceeds(PeerFrame frame, int formatRead) {
+        return of(
+                        frame,
+                        formatRead < Format.SECOND
+                                ? Format::of
+                                : entry -> Format.isThird(entry) ? Format.THIRD : Format.SECOND)
+                > formatRead;
+    }
+
+    private static int of(PeerFrame frame, ToIntFunction<Entry> formatOf) {
         return switch (frame.getMessageCase()) {
-            case APPEND_ENTRY -> of(frame.getAppendEntry().getBatch());
+            case APPEND_ENTRY -> of(frame.getAppendEntry().getBatch(), formatOf);
             case INSTALL_SNAPSHOT ->
                 ofPiece(
                         frame.getInstallSnapshot().getOffset(),
                         frame.getInstallSnapshot().getData());
             case REPAIR_REPLY -> {
                 RepairReply reply = frame.getRepairReply();
-                yield Math.max(of(reply.getBatch()), ofPiece(reply.getOffset(), reply.getData()));
+                yield Math.max(of(reply.getBatch(), formatOf), ofPiece(reply.getOffset(), reply.getData()));
             }
             default -> Format.FIRST;
         };
     }
 
-    private static int of(Batch batch) {
+    private static int of(Batch batch, ToIntFunction<Entry> formatOf) {
         if (batch.getTags().isEmpty()) {
             return Format.FIRST;
         }
         try {
             return BatchCodec.decode(batch, 0, Long.MAX_VALUE).stream()
-                    .mapToInt(Format::of)
+                    .mapToInt(formatOf)
                     .max()
                     .orElseThrow();
         } catch (MalformedFrameException e) {

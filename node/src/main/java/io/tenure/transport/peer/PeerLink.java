@@ -186,7 +186,7 @@ final class PeerLink {
         }
         if (channel != null
                 && formatRead < Format.LATEST
-                && frames.removeIf(frame -> FrameFormat.of(frame) > formatRead)) {
+                && frames.removeIf(frame -> FrameFormat.exceeds(frame, formatRead))) {
             tellOfOldProgram();
         }
         if (channel == null || frames.isEmpty()) {

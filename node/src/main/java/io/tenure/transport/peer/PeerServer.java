@@ -45,9 +45,6 @@ public final class PeerServer {
 
     private static final int STRANGERS_MAX = 16;
 
-    /** Connections that may be open at once: each peer's old and new one, and some that have not sent their handshake yet. */
-    public static final int OPEN_MAX = 2 * Configuration.MEMBERS_MAX + STRANGERS_MAX;
-
     private final Network network;
     private final Membership membership;
     private final HandshakeValidator validator;
@@ -97,13 +94,18 @@ public final class PeerServer {
         redis = addresses;
     }
 
+    /** Connections that may be open at once: each peer's old and new one, and some that have not sent their handshake yet. */
+    public static int openMax(int members) {
+        return 2 * members + STRANGERS_MAX;
+    }
+
     /**
      * Listens; not to be called on the event loop.
      *
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        listener = Listener.open(network, bind, "peers", OPEN_MAX, this::accept);
+        listener = Listener.open(network, bind, "peers", openMax(Configuration.MEMBERS_MAX), this::accept);
     }
 
     /** Puts in place what handles a new connection. */

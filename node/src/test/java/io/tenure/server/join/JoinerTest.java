@@ -164,6 +164,29 @@ final class JoinerTest {
         assertThat(Files.readString(metadata)).contains("\nrejoining true\n");
     }
 
+    @Test
+    void aFounderThatStartsEmptyStopsInsteadOfServingAsASecondCluster() throws Exception {
+        startAutomatically(0, 1, 2);
+        running.remove(0).close();
+        Files.move(dataDir(0), directory.resolve("unmounted"));
+        found();
+        assertThat(running.get(0).awaitStop()).hasMessageContaining("it was serving as a separate cluster");
+    }
+
+    @Test
+    void theFirstNodeOfAnOrchestratorDoesNotFoundAListOfMembers() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("listed.yaml"),
+                "nodeId: 0\nclusterId: test\ndataDir: '" + dataDir(0) + "'\nmembers: [{id: 0, peer: '127.0.0.1:"
+                        + ports.get(MACHINES) + "', client: '" + clients(1).get(0) + "'}, {id: 1, peer: '127.0.0.1:"
+                        + ports.get(MACHINES + 1) + "', client: '" + clients(2).get(1) + "'}]");
+        NewNodeSettings listed =
+                new NewNodeSettings(file.toString(), new NewNodeSettings.Flags(null, null, null, null));
+        assertThatThrownBy(
+                        new Joiner(new FileDisk(), listed, new Joiner.Options(clients(1), List.of(), true))::register)
+                .hasMessageContaining("must not list other nodes");
+    }
+
     private void found() throws Exception {
         running.put(0, TenureNode.start(settings(0, "test").as(0)));
     }

@@ -1,4 +1,4 @@
-package io.tenure.model;
+package io.tenure.gateway;
 
 import io.tenure.protocol.proto.MembersRequest;
 

@@ -1,0 +1,41 @@
+package io.tenure.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** When a leader of three voters begins and completes a removal. Node 0 leads. */
+final class ReconfigurationTest {
+    private final Cluster cluster = Cluster.of(3);
+    private final TestNode leader = cluster.elect(0);
+
+    private static Configuration without(int outgoing) {
+        return Configuration.founding(IntStream.range(0, 3)
+                .mapToObj(id -> new Member(
+                        id, id == outgoing ? Member.Role.OUTGOING : Member.Role.VOTER, "h:1", "h:2", "", 0, 0, false))
+                .toList());
+    }
+
+    @Test
+    void anOutgoingLeaderHandsOverEvenToAFullDisk() {
+        cluster.others(0).forEach(node -> node.turn(new Input.DiskSpace(true, node.now)));
+        cluster.advanceMillis(100);
+        leader.turn(new Input.Reconfigure(without(0)));
+        cluster.advanceUntil(all -> !all.node(1).raft().members().committed().has(0), 1000);
+        assertThat(cluster.leader().id).isNotZero();
+    }
+
+    @Test
+    void aNewMajorityDoesNotDependOnAVoterThatCannotVote() {
+        cluster.advanceMillis(100);
+        assertThat(leader.raft().obstacleTo(without(1))).isNull();
+        long last = leader.raft().log().lastIndex();
+        leader.receive(
+                2,
+                new Message.AppendEntryReply(
+                        leader.raft().currentTerm(), 0, false, true, last, last, EntryId.NONE, false, 0, true));
+        assertThat(leader.raft().obstacleTo(without(1))).isEqualTo(new Obstacle(Obstacle.Kind.NO_QUORUM, List.of(2)));
+    }
+}
