@@ -190,6 +190,10 @@ final class Forgetting {
     /** Whether every other node will know, whatever happens to it, that this folder has been at least that often started. */
     private boolean isKnownToAll(SimNode node, long incarnation, long bootCount) {
         for (SimNode other : world.nodes()) {
+            boolean isJoining = other.presence == SimNode.Presence.SPARE && other.disk.isMounted();
+            if (isJoining) {
+                return false;
+            }
             if (other == node || other.presence != SimNode.Presence.IN_SERVICE) {
                 continue;
             }
