@@ -8,6 +8,8 @@
   <!-- In the simulator files rot and disks are full all the time. -->
   <logger name="io.tenure.storage.wal.JournalRecovery" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.storage.repair.RepairStage" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.replica.members.MemberPublisher" level="${test.log:-ERROR}"/>
+  <logger name="io.tenure.storage.format.ConfigurationFile" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.RaftAgent" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.ReplicaStorage" level="${test.log:-ERROR}"/>
   <logger name="io.tenure.replica.dump.DumpWriter" level="${test.log:-ERROR}"/>

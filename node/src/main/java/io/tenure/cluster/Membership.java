@@ -28,12 +28,10 @@ public final class Membership {
     private final List<Runnable> listeners = new ArrayList<>();
 
     /**
-     * The addresses that nodes with a newer configuration have stated. They may be new members or have moved, and this node can get that
-     * configuration only if it responds to them.
+     * The addresses that peers have stated in their handshakes. A peer may be a new member, may have moved, or may have a wrong address in
+     * the log. This node can get a better configuration only if it responds to them.
      */
-    private final SortedMap<Integer, Stated> stated = new TreeMap<>();
-
-    private record Stated(HostPort address, EntryId configuration) {}
+    private final SortedMap<Integer, HostPort> stated = new TreeMap<>();
 
     private Runnable onLostData = () -> {};
 
@@ -78,9 +76,7 @@ public final class Membership {
 
     public void follow(MemberView next) {
         view = next;
-        stated.entrySet()
-                .removeIf(each -> isRemoved(each.getKey())
-                        || (next.contacts().containsKey(each.getKey()) && !isNewer(each.getValue().configuration)));
+        stated.keySet().removeIf(this::isRemoved);
         known.forget(this::isRemoved);
         listeners.forEach(Runnable::run);
     }
@@ -98,8 +94,10 @@ public final class Membership {
     public List<HostPort> addressesOf(int peer) {
         Member member = view.contacts().get(peer);
         HostPort inLog = member == null || member.peerAddress().isEmpty() ? null : HostPort.parse(member.peerAddress());
-        return Stream.of(listedAddresses.get(peer), inLog, stated.containsKey(peer) ? stated.get(peer).address : null)
+        return Stream.of(listedAddresses.get(peer), inLog, stated.get(peer))
                 .filter(Objects::nonNull)
+                // A member that this node replaces may have had the same address.
+                .filter(address -> peer == self.nodeId() || !address.equals(listedAddresses.get(self.nodeId())))
                 .distinct()
                 .toList();
     }
@@ -163,18 +161,17 @@ public final class Membership {
         }
         boolean isValid =
                 from >= 0 && from <= Configuration.NODE_ID_MAX && RedisAddresses.parse(hello.getPeerAddress()) != null;
-        return isNewer(configurationOf(hello)) && isValid && stated.size() < Configuration.MEMBERS_MAX
+        return isNewer(configurationOf(hello)) && isValid && stated.size() < 2 * Configuration.MEMBERS_MAX
                 ? null
                 : "node " + from + " is not a member; members are "
                         + view.current().ids();
     }
 
-    /** The sender was admitted. If it knows more, this node also tries the address that it states, because replies use another connection. */
+    /** The sender was admitted. This node also tries the address that it states, because replies use another connection. */
     public void onAdmitted(Hello hello) {
         int from = hello.getNodeId();
         HostPort address = RedisAddresses.parse(hello.getPeerAddress());
-        if (address != null && isNewer(configurationOf(hello))) {
-            stated.put(from, new Stated(address, configurationOf(hello)));
+        if (address != null && !address.equals(stated.put(from, address))) {
             listeners.forEach(Runnable::run);
         }
     }

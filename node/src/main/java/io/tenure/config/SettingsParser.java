@@ -33,6 +33,13 @@ final class SettingsParser {
     }
 
     Settings settings() {
+        if (top.has("clusterId") && !top.has("nodeId") && !top.has("members")) {
+            throw top.refuse(
+                    "members",
+                    "none",
+                    "nodeId and members are missing",
+                    "both; without them, use the command \"tenure join\", also with --check");
+        }
         int nodeId = top.whole("nodeId", 0, Configuration.NODE_ID_MAX);
         return settings(nodeId, () -> members(nodeId), true);
     }

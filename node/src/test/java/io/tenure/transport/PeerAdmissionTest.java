@@ -84,6 +84,15 @@ final class PeerAdmissionTest {
     }
 
     @Test
+    void aMemberWithAWrongAddressInTheLogIsDialedAtTheOneInItsOwnSettings() {
+        Membership membership = node(2, MemberView.of(CHANGED));
+        membership.onAdmitted(hello(node(3, MemberView.of(CHANGED))).toBuilder()
+                .setPeerAddress("real:1")
+                .build());
+        assertThat(membership.addressesOf(3)).containsExactly(new HostPort("log3", 1), new HostPort("real", 1));
+    }
+
+    @Test
     void aStrangerWithoutANewerConfigurationIsRefused() {
         HelloReply reply = connect(node(7, MemberView.of(CHANGED)), node(2, MemberView.of(CHANGED)));
         assertThat(reply.getReason()).isEqualTo("node 7 is not a member; members are [0, 2, 3]");

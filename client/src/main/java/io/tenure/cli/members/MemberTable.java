@@ -29,7 +29,7 @@ public final class MemberTable {
                 member.clientAddress(),
                 member.region().isEmpty() ? "-" : member.region(),
                 String.valueOf(member.priority()),
-                String.valueOf(member.lagEntries()),
+                member.lastHeard().isPresent() ? String.valueOf(member.lagEntries()) : "-",
                 member.isLeader()
                         ? "-"
                         : member.promiseLeft().map(MemberTable::text).orElse("-"),

@@ -145,7 +145,15 @@ final class ChangePlan {
                 members.put(id, current.member(id).as(Member.Role.INCOMING));
             }
         }
+        // Both parts of a replacement are one step, so this is no repeat. It would remove a member and add none.
+        boolean addsNobody =
+                request.getAddCount() > 0 && request.getAddList().stream().allMatch(current::isVoter);
         for (int id : request.getRemoveList()) {
+            require(
+                    !addsNobody || !current.has(id),
+                    "node " + request.getAddList().stream().findFirst().orElse(id)
+                            + " is a voter already, so it cannot replace node " + id
+                            + ". Name the old member first and the learner second, or use \"kv members remove\"");
             members.computeIfPresent(id, (key, member) -> member.votes() ? member.as(Member.Role.OUTGOING) : null);
         }
         long voters = members.values().stream().filter(Member::isInNewHalf).count();

@@ -83,7 +83,7 @@ public final class MemberRequests {
             return Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
         }
         if (current.isJoint() || current.position().index() > raft.commitIndex()) {
-            return Optional.of(describeCommit(current));
+            return Optional.of(describeCommit(request, current));
         }
         Configuration next = ChangePlan.next(current, request).orElse(null);
         if (next == null) {
@@ -106,7 +106,9 @@ public final class MemberRequests {
                     current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
         }
         return Optional.of(
-                needsUpgrade ? "the storage format is being upgraded to " + Format.THIRD : describeCommit(next));
+                needsUpgrade
+                        ? "the storage format is being upgraded to " + Format.THIRD
+                        : describeCommit(request, next));
     }
 
     /** Only then does the store know all format upgrades of earlier terms. */
@@ -156,7 +158,10 @@ public final class MemberRequests {
         }
     }
 
-    private static String describeCommit(Configuration configuration) {
+    private static String describeCommit(MembersRequest request, Configuration configuration) {
+        if (request.hasUpdate() && !configuration.isJoint()) {
+            return "the update is being committed";
+        }
         return "the change to " + (configuration.isJoint() ? configuration.leaveJoint() : configuration)
                 + " is being committed";
     }

@@ -45,6 +45,11 @@ final class NewNodeOptions {
                 priority == null || (priority >= 0 && priority <= ConfigurationText.PRIORITY_MAX),
                 "--priority must be from 0 to " + ConfigurationText.PRIORITY_MAX);
         require(peer == null || !peer.equals(client), "--peer and --client must differ");
+        require(
+                (peer != null && client != null)
+                        || NewNodeSettings.withoutAddresses(conf).isEmpty(),
+                (peer == null ? "--peer" : "--client") + " HOST:PORT is missing, and " + conf
+                        + " has no members that could supply it");
         return new NewNodeSettings(
                 conf,
                 new NewNodeSettings.Flags(

@@ -17,6 +17,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Asks the nodes of a cluster whether it really needs {@code tenure recover}. Each refusal is a {@link StorageException}. */
@@ -33,16 +34,13 @@ final class OldCluster {
     }
 
     /** Refuses if the cluster has a leader, or would have a majority with the survivor, which was stopped for this command. */
-    void requireLostMajority(List<HostPort> addresses) {
-        for (HostPort address : addresses) {
-            if (acceptsConnections(address)) {
-                NodeStatus status = status(address);
-                if (status.getLeaderId() >= 0) {
-                    throw new StorageException("the old cluster has a leader, as " + address
-                            + " reports, so it needs no recovery. Nothing was changed");
-                }
-                running.put(status.getNodeId(), status);
-                out.println(address + " is running without a leader. Stop it before you start the new cluster.");
+    void requireLostMajority(List<HostPort> given, List<HostPort> inLog) {
+        for (HostPort address : given) {
+            probe(address).ifPresent(status -> onRunning(address, status));
+        }
+        for (HostPort address : inLog) {
+            if (!given.contains(address)) {
+                probeFormerAddress(address).ifPresent(status -> onRunning(address, status));
             }
         }
         if (running.values().stream()
@@ -53,6 +51,29 @@ final class OldCluster {
                             + " are a majority, so the old cluster needs no recovery. Start node " + survivor.nodeId()
                             + " again. If they cannot elect a leader, stop them all and repeat the command. Nothing was changed");
         }
+    }
+
+    private Optional<NodeStatus> probe(HostPort address) {
+        return acceptsConnections(address) ? Optional.of(status(address)) : Optional.empty();
+    }
+
+    /** The operator cannot correct this address, and its name may be gone or may lead to something else by now. */
+    private Optional<NodeStatus> probeFormerAddress(HostPort address) {
+        try {
+            return probe(address);
+        } catch (StorageException e) {
+            out.println(address + ", which the survivor knows as a member, does not respond as one.");
+            return Optional.empty();
+        }
+    }
+
+    private void onRunning(HostPort address, NodeStatus status) {
+        if (status.getLeaderId() >= 0) {
+            throw new StorageException("the old cluster has a leader, as " + address
+                    + " reports, so it needs no recovery. Nothing was changed");
+        }
+        running.put(status.getNodeId(), status);
+        out.println(address + " is running without a leader. Stop it before you start the new cluster.");
     }
 
     /** Whether the survivor and the running nodes are a majority of one half of the voters that this node knows. */

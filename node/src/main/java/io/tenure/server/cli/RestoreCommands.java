@@ -11,7 +11,9 @@ import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
 import io.tenure.replica.backup.Survivor;
 import io.tenure.server.HeapBudget;
+import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -68,6 +70,7 @@ final class RestoreCommands {
         public final Integer call() {
             NewNodeSettings file = node.load(conf);
             Settings settings = file.as(file.namedId().orElse(0));
+            requireOwnDataDir(file, settings);
             PrintWriter out = spec.commandLine().getOut();
             Restore.Created created = create(
                     new Restore(disk, settings, Clock.systemUTC(), ignoresClock).withUsers(!dropsUsers),
@@ -85,6 +88,19 @@ final class RestoreCommands {
                             + " and add members (docs/members.md).");
             out.flush();
             return CommandLine.ExitCode.OK;
+        }
+
+        /** Without nodeId, {@code join} could not tell the new data directory from another one next to it. */
+        private void requireOwnDataDir(NewNodeSettings file, Settings settings) {
+            try {
+                int found = Joiner.existingId(disk, file).orElse(settings.nodeId());
+                if (found != settings.nodeId()) {
+                    throw new StorageException(settings.dataDir() + " has the data directory of node " + found
+                            + ". Set another dataDir, or set nodeId");
+                }
+            } catch (IOException e) {
+                throw StorageException.unusable(settings.dataDir(), e);
+            }
         }
     }
 
@@ -167,12 +183,27 @@ final class RestoreCommands {
                     restore.requireNewClusterId(survivor.identity().clusterId());
                     requireCaughtUp(survivor);
                     OldCluster old = new OldCluster(survivor.identity(), out);
-                    old.requireLostMajority(addresses);
+                    old.requireLostMajority(addresses, addressesOfMembers());
                     return restore.run(() -> load(survivor, old, memory, out), new SecureRandom());
                 }
             } catch (IOException e) {
                 throw StorageException.unusable(from, e);
             }
+        }
+
+        /** The client addresses that the survivor knows, because those of the operator may be from before a change of members. */
+        private List<HostPort> addressesOfMembers() {
+            ConfigurationFile file = ConfigurationFile.read(disk, from);
+            if (file.isRemoved()) {
+                throw new StorageException(
+                        "the node in " + from + " was removed from its cluster, so it lacks all later writes."
+                                + " Use the data directory of a current member, or a backup");
+            }
+            return file.configuration() == null
+                    ? List.of()
+                    : file.configuration().members().stream()
+                            .map(member -> HostPort.parse(member.clientAddress()))
+                            .toList();
         }
 
         private void requireCaughtUp(Survivor survivor) {

@@ -5,6 +5,7 @@ import io.tenure.raft.EntryId;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
@@ -100,6 +101,9 @@ final class VerifyCommand implements Callable<Integer> {
                 last.index() == 0 ? "last entry: none" : "last entry: term " + last.term() + ", index " + last.index());
         if (report.isRejoining()) {
             out.println("note: this node is rejoining, so it may lack writes that it had acknowledged");
+        }
+        if (!report.isDamaged() && ConfigurationFile.read(disk, path).isRemoved()) {
+            out.println("note: this node was removed from the cluster, so it lacks all later writes");
         }
         report.notes().forEach(note -> out.println("note: " + note));
         report.problems().forEach(problem -> out.println("corrupt: " + problem));

@@ -73,8 +73,7 @@ public final class Joiner {
         try {
             OptionalInt existing = existingId(disk, file);
             if (existing.isPresent()) {
-                pending.end();
-                return file.as(existing.getAsInt());
+                return restart(file.as(existing.getAsInt()));
             }
             try (UnjoinedPort port = new UnjoinedPort(provisional, pending.hasBegun());
                     LeaderCalls calls = new LeaderCalls(provisional.clusterId(), otherAddresses())) {
@@ -83,6 +82,22 @@ public final class Joiner {
         } catch (IOException e) {
             throw StorageException.unusable(provisional.dataDir(), e);
         }
+    }
+
+    private Settings restart(Settings settings) throws IOException {
+        if (options.replaces.contains(settings.nodeId())) {
+            throw new JoinException(
+                    settings.nodeFolder() + " has the data of node " + settings.nodeId()
+                            + ", which this node is to replace. A new node needs an"
+                            + " empty dataDir and a new nodeId, or none, so move that directory away",
+                    false);
+        }
+        pending.end();
+        LOGGER.info(
+                "{} has the data of node {}, so this starts that node and adds no new one",
+                settings.nodeFolder(),
+                settings.nodeId());
+        return settings;
     }
 
     /** The ID of the node whose data directory these settings describe; empty if there is none. */
@@ -218,7 +233,10 @@ public final class Joiner {
                     settings.nodeId(),
                     options.replaces.isEmpty() ? "" : ", and has replaced " + options.replaces);
         } catch (JoinException e) {
-            LOGGER.error("node {} was not made a voter: {}", settings.nodeId(), e.getMessage());
+            LOGGER.error(
+                    "node {} keeps running, but the cluster has refused to change its voters: {}",
+                    settings.nodeId(),
+                    e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.server.join;
 
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
 import io.tenure.protocol.HostPort;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.stage.Clock;
@@ -19,7 +20,7 @@ final class UnjoinedPort implements AutoCloseable {
     private final String clusterId;
     private volatile boolean hasFoundCluster;
 
-    /** Also checks that the peer port is free, so that the cluster does not register a node that cannot start. */
+    /** Also checks that the other ports are free, so that the cluster does not register a node that cannot start. */
     UnjoinedPort(Settings settings, boolean hasFoundCluster) {
         this.clusterId = settings.clusterId();
         this.hasFoundCluster = hasFoundCluster;
@@ -28,6 +29,21 @@ final class UnjoinedPort implements AutoCloseable {
                 task -> new Thread(task, "tenure-unjoined"), clock, Runnable::run, new ClientMemory(0, clock));
         try {
             listen(settings, settings.peerBind(), "peers").close();
+            if (!settings.redis().optional()) {
+                settings.redis()
+                        .bind()
+                        .ifPresent(address ->
+                                listen(settings, address, "Redis clients").close());
+                settings.redis()
+                        .clusterBind()
+                        .ifPresent(address -> listen(settings, address, "Redis Cluster clients")
+                                .close());
+            }
+            if (!settings.http().optional()) {
+                settings.http()
+                        .bind()
+                        .ifPresent(address -> listen(settings, address, "HTTP").close());
+            }
             listener = listen(settings, settings.clientBind(), "clients");
         } catch (RuntimeException e) {
             network.close();
@@ -49,7 +65,11 @@ final class UnjoinedPort implements AutoCloseable {
         try {
             return new RefusingPort(network, address, who, this::reason);
         } catch (BindException e) {
-            throw AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
+            SettingsException refined =
+                    AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
+            // The address may be from the command line, so the message names no line of the settings.
+            throw new JoinException(
+                    e.getMessage() + ". This node has not joined", refined instanceof AbsentAddressException);
         }
     }
 

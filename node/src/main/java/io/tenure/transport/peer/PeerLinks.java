@@ -145,12 +145,11 @@ public final class PeerLinks implements PeerSender {
     @Override
     public void shutOut(int peer) {
         PeerLink link = links.get(peer);
-        if (link == null) {
-            return;
+        if (link != null) {
+            link.silence();
         }
-        link.silence();
         loop.execute(() -> {
-            if (!known.shutOut(peer)) {
+            if (!known.shutOut(peer) && link != null) {
                 link.endSilence();
             }
         });

@@ -79,6 +79,7 @@ final class ChangePlanTest {
             add: 5                                          | must first be started with
             remove: 5                                       | node 5 is not a member; the members are [0, 2, 3, 4]
             remove: -1                                      | node -1 is not a member
+            add: 0 remove: 4                                | node 0 is a voter already, so it cannot replace node 4
             add: 4 remove: 4                                | cannot be both added and removed
             remove: 0                                       | confirm with --yes
             remove: [0, 2, 3] allow_few_voters: true        | the last voter cannot be removed

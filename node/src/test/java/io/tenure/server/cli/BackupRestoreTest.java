@@ -17,6 +17,8 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.Transaction;
 import io.tenure.client.WatchPosition;
 import io.tenure.client.WriteResult;
+import io.tenure.client.members.ChangeOptions;
+import io.tenure.client.members.MemberChange;
 import io.tenure.config.Settings;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
@@ -264,6 +266,28 @@ final class BackupRestoreTest {
                 .extracting(KeyEntry::key)
                 .containsExactly("in a snapshot", "last");
         assertThat(recovered.add("lock", 1).revision()).isGreaterThan(token);
+    }
+
+    @Test
+    void recoverAsksTheMembersInTheLogAndRefusesARemovedNode() throws Exception {
+        ClusterWithPorts cluster = startOld(3, "");
+        cluster.client().changeMembers(MemberChange.update(0).withPriority(1));
+        Path from = directory.resolve("old/logs_node_2");
+        ClusterWithPorts.await("the change", () -> Files.exists(from.resolve("configuration.txt")));
+        cluster.stop(2);
+        cluster.leader();
+        String outdated = "127.0.0.1:" + FreePorts.find(1).get(0);
+        String[] recover = {"recover", "--conf", settings("recovered"), "--from", from.toString(), "--cluster", outdated
+        };
+        assertRefused("the old cluster has a leader", recover);
+
+        cluster.client().changeMembers(MemberChange.remove(2), ChangeOptions.DEFAULT.withFewVotersAllowed(true));
+        cluster.start(2);
+        ClusterWithPorts.await(
+                "the removal",
+                () -> Files.readString(from.resolve("configuration.txt")).contains("\nremoved\n"));
+        cluster.stop(2);
+        assertRefused("was removed from its cluster", recover);
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,6 +186,31 @@ final class JoinerTest {
         assertThatThrownBy(
                         new Joiner(new FileDisk(), listed, new Joiner.Options(clients(1), List.of(), true))::register)
                 .hasMessageContaining("must not list other nodes");
+    }
+
+    @Test
+    void aNodeThatCouldNotStartIsNotRegistered() throws Exception {
+        found();
+        settings(1, "test");
+        Path file = Files.writeString(
+                directory.resolve("1.yaml"), "http: {port: " + ports.get(0) + "}\n", StandardOpenOption.APPEND);
+        HostPort peer = new HostPort("127.0.0.1", ports.get(MACHINES + 1));
+        NewNodeSettings busy = new NewNodeSettings(
+                file.toString(), new NewNodeSettings.Flags(peer, clients(2).get(1), null, null));
+        assertThatThrownBy(new Joiner(new FileDisk(), busy, new Joiner.Options(clients(1), List.of(), false))::register)
+                .hasMessageContaining("for HTTP");
+        assertThat(client.members()).hasSize(1);
+    }
+
+    @Test
+    void aNodeDoesNotReplaceItselfFromItsOwnDirectory() throws Exception {
+        found();
+        assertThatThrownBy(
+                        new Joiner(
+                                        new FileDisk(),
+                                        settings(0, "test"),
+                                        new Joiner.Options(clients(2), List.of(0), false))::register)
+                .hasMessageContaining("has the data of node 0, which this node is to replace");
     }
 
     private void found() throws Exception {

@@ -213,6 +213,8 @@ class PeerLinksTest {
                 Await.until("a full queue", () -> {
                     boolean taken = one.links.send(2, large);
                     one.links.flush();
+                    // Otherwise the queue may be full only because the event loop has not written to the socket yet.
+                    one.loop.submit(() -> {}).syncUninterruptibly();
                     return !taken;
                 });
 
