@@ -26,6 +26,9 @@ public final class KnownPeers {
 
     private static final String OLD_COPY = " its data directory was restored from an old copy, so " + WAY_OUT;
 
+    /** Far more than a cluster has members. */
+    static final int KEPT_MAX = 100;
+
     private final SortedMap<Integer, KnownPeer> known = new TreeMap<>();
     /** Those that knew, when they connected last, that they have forgotten. */
     private final Set<Integer> rejoining = new HashSet<>();
@@ -151,10 +154,17 @@ public final class KnownPeers {
         return !known.containsKey(peer) || known.get(peer).incarnation() == incarnation;
     }
 
-    /** Forgets removed members, so that the files that list peers do not grow for ever. */
+    /**
+     * Forgets the oldest removed members, so that the metadata does not grow for ever. Recent ones are kept: after a restart, this node may
+     * not know at first that their removal is committed, and must still refuse one that has lost its data.
+     */
     void forget(IntPredicate isRemoved) {
         formats.forget(isRemoved);
-        if (known.keySet().removeIf(isRemoved::test)) {
+        List<Integer> oldest = known.keySet().stream()
+                .filter(isRemoved::test)
+                .limit(Math.max(0, known.size() - KEPT_MAX))
+                .toList();
+        if (known.keySet().removeAll(oldest)) {
             changed.accept(List.copyOf(known.values()));
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.storage.entry.Format;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Who is let in: not who comes with a wiped disk or a restored backup, unless it knows that. */
@@ -111,5 +112,17 @@ class KnownPeersTest {
 
     private String admit(long incarnation, long bootCount, long bootId) {
         return known.admit(new KnownPeer(2, incarnation, bootCount, bootId), false);
+    }
+
+    @Test
+    void onlyMembersThatWereRemovedLongAgoAreForgotten() {
+        int last = KnownPeers.KEPT_MAX + 1;
+        IntStream.rangeClosed(0, last).forEach(id -> known.admit(new KnownPeer(id, 7, 1, 1), false));
+        known.forget(id -> id > 0);
+        assertThat(noted.get(noted.size() - 1))
+                .hasSize(KnownPeers.KEPT_MAX)
+                .map(KnownPeer::id)
+                .startsWith(0, 3);
+        assertThat(known.admit(new KnownPeer(last, 8, 1, 1), false)).contains("a different data directory");
     }
 }
