@@ -5,6 +5,7 @@ import io.tenure.bench.fault.CheckHistoryCommand;
 import io.tenure.bench.fault.FailoverCommand;
 import io.tenure.bench.fault.FlipsCommand;
 import io.tenure.bench.fault.FuzzPortsCommand;
+import io.tenure.bench.fault.MembersCommand;
 import io.tenure.bench.fault.ScenariosCommand;
 import io.tenure.bench.fault.TransactionsCommand;
 import io.tenure.bench.load.LoadCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Spec;
             FailoverCommand.class,
             ChaosCommand.class,
             TransactionsCommand.class,
+            MembersCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
             BackupCommand.class,

@@ -57,6 +57,10 @@ final class BenchTest {
                 "scenarios --profile lan       | scenarios: Invalid value for option '--profile': expected one of"
                         + " [ASSIGNMENT, SHORT] (case-insensitive) but was 'lan'",
                 "scenarios --node-jar none.jar | scenarios: none.jar is missing; build it with: mvn package -DskipTests",
+                "members resize --rate 0       | members: --rate must be at least 1",
+                "members upgrades              | members: upgrades needs --old-build, and the other checks do not take it",
+                "chaos --plain --faults replace-dead | chaos: --plain cannot be combined with the replace faults, because they"
+                        + " upgrade the storage format",
                 "flips --times 0               | flips: --times, --keys and --rate must be greater than 0",
                 "flips --nodes 5               | flips: --nodes must be 3: an entry rots on two of three",
                 "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"

@@ -19,11 +19,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * Ports that nobody listens on. They lie below those that systems hand out to outgoing connections: a port of a node
  * that is down for a while must still be free when it comes back, and who connects to it meanwhile must not by chance
  * be given that very port, and so be connected to itself. Tests run side by side, in one process and in several, and a port
- * is free while its node is down: so each is given once, for as long as the process lives that got it.
+ * is free while its node is down: so each is given once, for as long as the process lives that got it. The system
+ * properties {@code tenure.ports.first} and {@code tenure.ports.last} narrow the range.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int LAST = 31_999;
+    private static final int FIRST = Integer.getInteger("tenure.ports.first", 10_000);
+    private static final int LAST = Integer.getInteger("tenure.ports.last", 31_999);
     private static final int ATTEMPTS_MAX = 1_000;
 
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Starts a cluster of processes of its own and injects one fault after the other while clients write and read:"
-                    + " kills, stops, restarts, cut and slow links, damaged files, full disks. Then checks that clients"
+                    + " kills, stops, restarts, cut and slow links, damaged files, full disks, and replacements of members"
+                    + " during which other nodes fail. Then checks that clients"
                     + " were told nothing but the truth: the history is linearizable, each acknowledged write is in the"
                     + " log, none twice, all logs are equal.",
             "The loads of the command transactions run beside SET and GET, and are judged, too.",
@@ -82,7 +84,7 @@ public final class ChaosCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         checkNumbers();
         ClusterPlan clusterPlan = cluster.plan("chaos", SETTINGS, JVM_OPTIONS);
-        ChaosPlan plan = plan(faults == null ? List.of(FaultKind.values()) : parsedFaults());
+        ChaosPlan plan = plan(faults == null ? allFaults() : parsedFaults());
         boolean smallDisks = plan.faults().stream().anyMatch(FaultKind::fillsDisk)
                 && ChaosCluster.canMountDisks(clusterPlan.folder());
         System.out.println(
@@ -113,7 +115,16 @@ public final class ChaosCommand implements Callable<Integer> {
         if (cluster.nodes() < 3) {
             throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
         }
-        parsedFaults();
+        if (parsedFaults().stream().anyMatch(FaultKind::changesMembers) && plain) {
+            throw cluster.refusal(
+                    "--plain cannot be combined with the replace faults, because they upgrade the storage format");
+        }
+    }
+
+    private List<FaultKind> allFaults() {
+        return Stream.of(FaultKind.values())
+                .filter(kind -> !(plain && kind.changesMembers()))
+                .toList();
     }
 
     private List<FaultKind> parsedFaults() {

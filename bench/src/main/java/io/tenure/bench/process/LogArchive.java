@@ -40,7 +40,7 @@ public final class LogArchive implements AutoCloseable {
 
     private synchronized void step() {
         try {
-            for (int id : cluster.ids()) {
+            for (int id : cluster.idsEver()) {
                 keep(cluster.dataFolder(id), folder(id));
             }
         } catch (IOException e) {
@@ -119,7 +119,7 @@ public final class LogArchive implements AutoCloseable {
             LogText log = cluster.log(id);
             whole.add("node " + id, log.firstIndex(), log.lines());
         }
-        for (int id : cluster.ids()) {
+        for (int id : cluster.idsEver()) {
             Path kept = folder(id);
             if (Files.isDirectory(kept)) {
                 for (Map.Entry<Long, Path> segment : LogText.segments(kept).entrySet()) {

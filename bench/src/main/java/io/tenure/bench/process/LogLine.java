@@ -27,6 +27,9 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
         if (isSwitch || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isSwitch, false));
         }
+        if ((termAt == 2 && line.startsWith("FORMAT 3 ")) || line.startsWith("MEMBERS uid=")) {
+            return Optional.of(new LogLine(List.of(), false, true));
+        }
         boolean isTransaction = words[0].equals("TXN");
         List<Effect> effects = new ArrayList<>();
         int at = isTransaction ? 1 : 0;

@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** One node's process, or the lack of it. One thread at a time. */
 public final class NodeProcess {
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(20);
     private static final int LAST_LINES = 15;
 
-    private final List<String> command;
+    private final Supplier<List<String>> command;
     private final Path output;
     private Process process;
     private boolean paused;
@@ -24,7 +25,12 @@ public final class NodeProcess {
      * @param output takes what it prints, errors included, after what is there already
      */
     public NodeProcess(List<String> command, Path output) {
-        this.command = List.copyOf(command);
+        this(() -> command, output);
+    }
+
+    /** {@code command} is asked for at each start. */
+    NodeProcess(Supplier<List<String>> command, Path output) {
+        this.command = command;
         this.output = output;
     }
 
@@ -33,7 +39,7 @@ public final class NodeProcess {
         if (isRunning()) {
             throw new IllegalStateException("already running: " + process.pid());
         }
-        process = new ProcessBuilder(command)
+        process = new ProcessBuilder(command.get())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                 .start();

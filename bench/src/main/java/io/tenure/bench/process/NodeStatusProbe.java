@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Asks one node for its view of itself, over a connection that it keeps while it works. One thread at a time. */
+/** Asks one node for its view of itself, over a connection that it keeps while it works. Thread-safe. */
 public final class NodeStatusProbe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
@@ -23,7 +23,7 @@ public final class NodeStatusProbe {
     }
 
     /** The node's view of itself; empty if it does not answer at once. */
-    public Optional<NodeStatus> ask() {
+    public synchronized Optional<NodeStatus> ask() {
         try {
             if (connection == null) {
                 connection = new NodeConnection(address, TIMEOUT);
@@ -46,7 +46,7 @@ public final class NodeStatusProbe {
     }
 
     /** Drops the connection; the next question makes another one. */
-    public void close() {
+    public synchronized void close() {
         if (connection != null) {
             try {
                 connection.close();

@@ -1,6 +1,8 @@
 package io.tenure.bench.process;
 
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -13,9 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,15 +29,17 @@ import java.util.stream.Stream;
  */
 public final class ProcessCluster implements AutoCloseable {
     private static final Duration TERM_PATIENCE = Duration.ofSeconds(20);
-    private final ClusterPlan plan;
-    private final Surroundings surroundings;
-    private final List<Integer> ports;
-    private final List<NodeProcess> processes = new ArrayList<>();
-    private final List<NodeStatusProbe> probes = new ArrayList<>();
-    /** How many lines of a node's settings, the last ones, are the plan's. */
-    private int extraSettings;
+    private static final String LOOPBACK = "127.0.0.1:";
 
-    private final Thread hook = new Thread(() -> processes.forEach(NodeProcess::destroy), "kill-nodes");
+    private final Surroundings surroundings;
+    /** Every node that there has ever been. Other threads may read it. */
+    private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
+
+    private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
+    private final Thread hook = new Thread(this::destroyAll, "kill-nodes");
+    private volatile ClusterPlan plan;
+
+    private record Node(int clientPort, int peerPort, NodeProcess process, NodeStatusProbe probe) {}
 
     /** Who leads, in which term. */
     public record Leader(int id, long term) {}
@@ -55,14 +62,65 @@ public final class ProcessCluster implements AutoCloseable {
         this.plan = plan;
         this.surroundings = surroundings;
         Files.createDirectories(plan.folder());
-        ports = FreePorts.find(2 * plan.nodes());
         for (int id = 0; id < plan.nodes(); id++) {
-            Path settings = settingsFile(id);
-            Files.write(settings, settings(id));
-            processes.add(new NodeProcess(plan.command("--conf", settings.toString()), output(id)));
-            probes.add(new NodeStatusProbe(HostPort.parse(address(id))));
+            prepare(id, FreePorts.find(2), List.of());
+        }
+        for (int id : ids()) {
+            writeSettings(id, members(id));
         }
         Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    /** {@code ports} are the client port and the peer port. */
+    private void prepare(int id, List<Integer> ports, List<String> subcommand) {
+        String[] arguments = Stream.concat(
+                        subcommand.stream(),
+                        Stream.of("--conf", settingsFile(id).toString()))
+                .toArray(String[]::new);
+        NodeProcess process = new NodeProcess(() -> plan.command(arguments), output(id));
+        NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
+        nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
+    }
+
+    /** The ID of the node that {@link #addNode} prepares next. */
+    public int nextId() {
+        return nodes.size();
+    }
+
+    /**
+     * Prepares a node that runs {@code tenure join} at each start, and returns its ID. It is not started yet.
+     *
+     * @param options further options of that command
+     */
+    public int addNode(String... options) throws IOException {
+        int id = nextId();
+        List<Integer> ports = FreePorts.find(2);
+        List<String> join = new ArrayList<>(List.of(
+                "join",
+                "--cluster",
+                addresses(),
+                "--client",
+                LOOPBACK + ports.get(0),
+                "--peer",
+                LOOPBACK + ports.get(1)));
+        join.addAll(List.of(options));
+        prepare(id, ports, join);
+        // A node that joins needs the list only to reach the others through relays.
+        writeSettings(id, surroundings == Surroundings.PLAIN ? List.of() : members(id));
+        return id;
+    }
+
+    /** Stops a node that was removed from the cluster, and leaves it out of {@link #ids}. Its files stay. */
+    public void retire(int id) throws InterruptedException {
+        retired.add(id);
+        if (isRunning(id)) {
+            terminate(id);
+        }
+    }
+
+    /** Makes nodes run another {@code node.jar}, from their next start on. */
+    public void changeProgram(Path nodeJar) {
+        plan = new ClusterPlan(plan.nodes(), nodeJar, plan.folder(), plan.settings(), plan.jvmOptions());
     }
 
     /**
@@ -74,40 +132,50 @@ public final class ProcessCluster implements AutoCloseable {
         for (int id : ids()) {
             Path file = settingsFile(id);
             List<String> own = Files.readAllLines(file);
-            List<String> changed = new ArrayList<>(own.subList(0, own.size() - extraSettings));
+            List<String> changed =
+                    new ArrayList<>(own.subList(0, own.size() - plan.settings().size()));
             changed.addAll(lines);
             Files.write(file, changed);
         }
-        extraSettings = lines.size();
+        plan = new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder(), lines, plan.jvmOptions());
     }
 
     private Path settingsFile(int id) {
         return plan.folder().resolve("node" + id + ".yaml");
     }
 
-    private List<String> settings(int id) throws IOException {
+    private List<String> members(int id) throws IOException {
+        List<String> lines = new ArrayList<>(List.of("members:"));
+        for (int member : ids()) {
+            int peerPort = member == id ? peerPort(id) : surroundings.peerPort(id, member, peerPort(member));
+            lines.add("  - {id: " + member + ", peer: \"" + LOOPBACK + peerPort + "\", client: \"" + address(member)
+                    + "\"}");
+        }
+        return lines;
+    }
+
+    private void writeSettings(int id, List<String> members) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("nodeId: " + id);
         lines.add("clusterId: processes");
-        lines.add("members:");
-        for (int member = 0; member < plan.nodes(); member++) {
-            int peerPort = member == id ? peerPort(id) : surroundings.peerPort(id, member, peerPort(member));
-            lines.add("  - {id: " + member + ", peer: \"127.0.0.1:" + peerPort + "\", client: \"" + address(member)
-                    + "\"}");
-        }
+        lines.addAll(members);
         lines.add("dataDir: '"
                 + surroundings.dataDir(id, plan.folder()).toString().replace("'", "''") + "'");
         lines.addAll(surroundings.settings(id));
         lines.addAll(plan.settings());
-        extraSettings = plan.settings().size();
-        return lines;
+        Files.write(settingsFile(id), lines);
     }
 
     // ------------------------------------------------------------------ where things are
 
-    /** Ids of all nodes, running or not. */
+    /** IDs of all nodes, running or not, except the retired ones. */
     public List<Integer> ids() {
-        return IntStream.range(0, plan.nodes()).boxed().toList();
+        return nodes.keySet().stream().filter(id -> !retired.contains(id)).toList();
+    }
+
+    /** IDs of all nodes, including the retired ones. */
+    List<Integer> idsEver() {
+        return List.copyOf(nodes.keySet());
     }
 
     /** Client addresses of all nodes, as the SDK and {@code kv} take them. */
@@ -117,17 +185,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Client address of one node. */
     public String address(int id) {
-        return "127.0.0.1:" + clientPort(id);
+        return LOOPBACK + clientPort(id);
     }
 
     /** Client port of one node. */
     public int clientPort(int id) {
-        return ports.get(id);
+        return nodes.get(id).clientPort;
     }
 
     /** Port of one node for the other nodes. */
     public int peerPort(int id) {
-        return ports.get(plan.nodes() + id);
+        return nodes.get(id).peerPort;
     }
 
     /** Folder of a node's log, metadata and dump. */
@@ -167,12 +235,12 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts a node that is not running, on the data that it left. */
     public void start(int id) throws IOException {
-        processes.get(id).start();
+        process(id).start();
     }
 
     /** Ends a node as {@code kill -9} does, and waits until it is gone. */
     public void kill(int id) throws InterruptedException {
-        processes.get(id).kill();
+        process(id).kill();
     }
 
     /**
@@ -181,17 +249,17 @@ public final class ProcessCluster implements AutoCloseable {
      * @return its exit code
      */
     public int terminate(int id) throws InterruptedException {
-        return processes.get(id).terminate(TERM_PATIENCE);
+        return process(id).terminate(TERM_PATIENCE);
     }
 
     /** Stops a node in its tracks (SIGSTOP): it is there, and does nothing. */
     public void pause(int id) throws IOException, InterruptedException {
-        processes.get(id).pause();
+        process(id).pause();
     }
 
     /** Lets a stopped node go on (SIGCONT). */
     public void resume(int id) throws IOException, InterruptedException {
-        processes.get(id).resume();
+        process(id).resume();
     }
 
     /** What {@code node.jar verify} has against the folder of a node that is stopped; empty if nothing. */
@@ -207,30 +275,30 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Whether the node's process exists. */
     public boolean isRunning(int id) {
-        return processes.get(id).isRunning();
+        return process(id).isRunning();
     }
 
     /** The process of a node. */
     public NodeProcess process(int id) {
-        return processes.get(id);
+        return nodes.get(id).process;
     }
 
     /** Process id of a running node. */
     public long pid(int id) {
-        return processes.get(id).pid();
+        return process(id).pid();
     }
 
     /** Processor time that a running node has used so far. */
     public Duration cpuTime(int id) {
-        return processes.get(id).cpuTime();
+        return process(id).cpuTime();
     }
 
     // ------------------------------------------------------------------ what the nodes say
 
     /** What a node says of itself, if it answers at once. */
     public Optional<NodeStatus> report(int id) {
-        NodeProcess process = processes.get(id);
-        return process.isRunning() && !process.isPaused() ? probes.get(id).ask() : Optional.empty();
+        NodeProcess process = process(id);
+        return process.isRunning() && !process.isPaused() ? nodes.get(id).probe.ask() : Optional.empty();
     }
 
     private Map<Integer, NodeStatus> reports() {
@@ -241,19 +309,47 @@ public final class ProcessCluster implements AutoCloseable {
         return reports;
     }
 
-    /** The leader that a majority of all nodes acknowledges, in the largest term, if there is one now. */
+    /** The leader that a majority of its voters acknowledges, in the largest term, if there is one now. */
     public Optional<Leader> leader() {
         Map<Integer, NodeStatus> reports = reports();
         for (Map.Entry<Integer, NodeStatus> node : reports.entrySet()) {
             NodeStatus report = node.getValue();
+            List<Integer> voters = report.getMembersList().stream()
+                    .filter(member -> member.getRole() != MemberRole.LEARNER)
+                    .map(Member::getNodeId)
+                    .toList();
             long followers = reports.values().stream()
+                    .filter(other -> voters.contains(other.getNodeId()))
                     .filter(other -> other.getTerm() == report.getTerm() && other.getLeaderId() == node.getKey())
                     .count();
-            if (report.getRole().equals("LEADER") && followers > plan.nodes() / 2) {
+            if (report.getRole().equals("LEADER") && followers > voters.size() / 2) {
                 return Optional.of(new Leader(node.getKey(), report.getTerm()));
             }
         }
         return Optional.empty();
+    }
+
+    /** Waits until a leader has committed a configuration in which exactly these nodes are members, and all of them vote. */
+    public void awaitVoters(List<Integer> ids, Duration patience) throws InterruptedException {
+        // A status lists the newest configuration, which is committed once the commit index has reached the last index
+        // of that status.
+        AtomicReference<NodeStatus> first = new AtomicReference<>();
+        Await.await(
+                patience,
+                () -> leader().flatMap(leader -> report(leader.id()))
+                        .filter(status -> hasVoters(status, ids))
+                        .filter(status -> status.getCommitIndex()
+                                >= first.updateAndGet(
+                                                old -> old != null && old.getTerm() == status.getTerm() ? old : status)
+                                        .getLastIndex())
+                        .orElse(null),
+                () -> "the voters " + ids + ". " + describe());
+    }
+
+    private static boolean hasVoters(NodeStatus status, List<Integer> ids) {
+        return status.getMembersCount() == ids.size()
+                && status.getMembersList().stream()
+                        .allMatch(member -> member.getRole() == MemberRole.VOTER && ids.contains(member.getNodeId()));
     }
 
     /** Waits for a leader that a majority acknowledges. */
@@ -355,7 +451,7 @@ public final class ProcessCluster implements AutoCloseable {
         StringBuilder text = new StringBuilder();
         Map<Integer, NodeStatus> reports = reports();
         for (int id : ids()) {
-            NodeProcess process = processes.get(id);
+            NodeProcess process = process(id);
             String state = process.isPaused() ? "stopped" : process.isRunning() ? "silent" : "not running";
             NodeStatus report = reports.get(id);
             text.append(System.lineSeparator()).append("node ").append(id).append(": ");
@@ -377,15 +473,19 @@ public final class ProcessCluster implements AutoCloseable {
     @Override
     public void close() {
         removeHook();
-        probes.forEach(NodeStatusProbe::close);
-        processes.forEach(NodeProcess::destroy);
+        nodes.values().forEach(node -> node.probe.close());
+        destroyAll();
         try {
-            for (NodeProcess process : processes) {
-                process.kill();
+            for (Node node : nodes.values()) {
+                node.process.kill();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void destroyAll() {
+        nodes.values().forEach(node -> node.process.destroy());
     }
 
     private void removeHook() {

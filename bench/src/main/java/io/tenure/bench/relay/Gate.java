@@ -10,6 +10,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -25,7 +27,7 @@ final class Gate implements TargetWatch {
     private final Bootstrap dialler;
     private final SocketAddress address;
     private final SocketAddress target;
-    private final Link there;
+    private final BooleanSupplier isHeld;
     private final EventLoop loop;
     private Channel listening;
 
@@ -33,24 +35,25 @@ final class Gate implements TargetWatch {
      * Listens nowhere yet.
      *
      * @param dialler makes connections to the target, on one event loop
-     * @param there the way to the target
+     * @param isHeld whether the way to the target is held
+     * @param connect connects a caller
      */
     Gate(
             ServerBootstrap server,
             Bootstrap dialler,
             SocketAddress address,
             SocketAddress target,
-            Link there,
-            Link back) {
+            BooleanSupplier isHeld,
+            BiConsumer<Channel, TargetWatch> connect) {
         this.dialler = dialler;
         this.address = address;
         this.target = target;
-        this.there = there;
+        this.isHeld = isHeld;
         loop = (EventLoop) dialler.config().group();
         this.server = server.clone().childHandler(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel caller) {
-                Connection.open(caller, there, back, dialler, target, Gate.this);
+                connect.accept(caller, Gate.this);
             }
         });
     }
@@ -80,7 +83,7 @@ final class Gate implements TargetWatch {
     /** Who can't get there at all learns nothing of it. */
     @Override
     public void targetIsGone() {
-        if (listening != null && !there.isHeld()) {
+        if (listening != null && !isHeld.getAsBoolean()) {
             Channel closing = listening;
             listening = null;
             closing.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);

@@ -20,6 +20,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -54,6 +57,35 @@ public final class RelayNet implements AutoCloseable {
      */
     public int open(String from, String to, int targetPort) throws IOException {
         Bootstrap dialler = dialler();
+        InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+        return openGate(
+                target,
+                () -> link(from, to).isHeld(),
+                (caller, watch) -> Connection.open(caller, link(from, to), link(to, from), dialler, target, watch));
+    }
+
+    /**
+     * Opens one relay for all peers of a node, and returns its port. Once the members have changed, nodes take each other's addresses
+     * from the log, where a node has only one. So this relay tells its callers apart by the node ID in their handshake.
+     *
+     * @param places the place of each node ID
+     * @throws IOException if there is no free port
+     */
+    public int openForPeers(IntFunction<String> places, int node, int peerPort) throws IOException {
+        Bootstrap dialler = dialler();
+        InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
+        String to = places.apply(node);
+        return openGate(
+                target,
+                () -> false,
+                (caller, watch) -> HelloReader.read(caller, hello -> {
+                    String from = places.apply(hello.getNodeId());
+                    Connection.open(caller, link(from, to), link(to, from), dialler, target, watch);
+                }));
+    }
+
+    private int openGate(InetSocketAddress target, BooleanSupplier isHeld, BiConsumer<Channel, TargetWatch> connect)
+            throws IOException {
         ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
                 .channel(transport.serverChannel())
@@ -61,13 +93,12 @@ public final class RelayNet implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.AUTO_READ, false);
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        InetSocketAddress target = new InetSocketAddress(loopback, targetPort);
         // Not one that systems hand out to connections: it must still be free when the target comes back.
         InetSocketAddress address =
                 new InetSocketAddress(loopback, FreePorts.find(1).get(0));
         CompletableFuture<Void> opened = new CompletableFuture<>();
         loop.execute(() -> {
-            Gate gate = new Gate(server, dialler, address, target, link(from, to), link(to, from));
+            Gate gate = new Gate(server, dialler(), address, target, isHeld, connect);
             gate.open().addListener(bound -> {
                 if (bound.isSuccess()) {
                     opened.complete(null);

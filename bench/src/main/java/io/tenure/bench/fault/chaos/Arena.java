@@ -12,21 +12,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /**
  * A cluster to be maltreated, and what it takes to do so. One thread at a time.
  *
  * @param archive of the log files of all nodes
- * @param disks those of nodes that can be filled, by node
+ * @param machines the disks and relays of the nodes
  * @param lease of the cluster's timing
  */
 record Arena(
         ProcessCluster cluster,
         LogArchive archive,
         RelayNet net,
-        Map<Integer, NodeDisk> disks,
+        ChaosCluster machines,
         Tally tally,
         Random random,
         Duration lease,

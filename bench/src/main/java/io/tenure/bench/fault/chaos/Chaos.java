@@ -66,7 +66,7 @@ public final class Chaos {
                 cluster.processes(),
                 archive,
                 cluster.net(),
-                cluster.disks(),
+                cluster,
                 new Tally(),
                 // Small seeds give java.util.Random much the same beginnings.
                 new Random(new SplittableRandom(plan.seed()).nextLong()),
@@ -107,7 +107,7 @@ public final class Chaos {
             arena.awaitServed(EACH_BETWEEN);
             if (plan.mixed()) {
                 // Only now, so that there are keys from before the switch of formats.
-                mixed.start(ClientOptions.of(arena.cluster().addresses()));
+                mixed.start(() -> ClientOptions.of(arena.cluster().addresses()));
             }
             injectAll();
             if (plan.mixed()) {

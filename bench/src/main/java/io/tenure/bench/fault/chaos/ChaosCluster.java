@@ -20,7 +20,9 @@ public final class ChaosCluster implements AutoCloseable {
 
     private final RelayNet net;
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
-    private final Map<Integer, NodeDisk> disks = new TreeMap<>();
+    private final Map<Integer, Integer> relayPorts = new TreeMap<>();
+    private final Path folder;
+    private final boolean smallDisks;
     private final ProcessCluster processes;
     private final Thread hook = new Thread(() -> mounted.values().forEach(SmallDisk::abandon), "unmount");
     private boolean kept;
@@ -33,17 +35,19 @@ public final class ChaosCluster implements AutoCloseable {
      * @throws IOException if that is not possible here, or there are no free ports
      */
     public ChaosCluster(ClusterPlan plan, long seed, boolean smallDisks) throws IOException {
+        this.smallDisks = smallDisks;
+        folder = plan.folder();
         net = new RelayNet(seed);
         Runtime.getRuntime().addShutdownHook(hook);
         boolean done = false;
         try {
-            for (int id = 0; smallDisks && id < plan.nodes(); id++) {
-                mounted.put(id, SmallDisk.mount(disk(plan.folder(), id)));
+            for (int id = 0; id < plan.nodes(); id++) {
+                mount(id);
             }
             processes = new ProcessCluster(plan, new Surroundings() {
                 @Override
                 public int peerPort(int from, int to, int peerPort) throws IOException {
-                    return net.open(Arena.place(from), Arena.place(to), peerPort);
+                    return relayPort(to, peerPort);
                 }
 
                 @Override
@@ -51,15 +55,36 @@ public final class ChaosCluster implements AutoCloseable {
                     return smallDisks ? disk(folder, id) : folder;
                 }
             });
-            for (int id : processes.ids()) {
-                disks.put(id, smallDisks ? mounted.get(id) : new QuotaFill(processes.dataFolder(id)));
-            }
             done = true;
         } finally {
             if (!done) {
                 closeSurroundings();
             }
         }
+    }
+
+    private void mount(int id) throws IOException {
+        if (smallDisks) {
+            mounted.put(id, SmallDisk.mount(disk(folder, id)));
+        }
+    }
+
+    private int relayPort(int id, int peerPort) throws IOException {
+        if (!relayPorts.containsKey(id)) {
+            relayPorts.put(id, net.openForPeers(Arena::place, id, peerPort));
+        }
+        return relayPorts.get(id);
+    }
+
+    /** The address at which other nodes should reach this one. */
+    String relayAddress(int id) throws IOException {
+        return "127.0.0.1:" + relayPort(id, processes.peerPort(id));
+    }
+
+    /** Prepares a node that replaces a member once it is started, and returns its ID. */
+    int addReplacementOf(int member) throws IOException {
+        mount(processes.nextId());
+        return processes.addNode("--replaces", Integer.toString(member));
     }
 
     /** Whether nodes can have file systems of their own here, below this folder. */
@@ -81,9 +106,9 @@ public final class ChaosCluster implements AutoCloseable {
         return net;
     }
 
-    /** What they write to. */
-    Map<Integer, NodeDisk> disks() {
-        return disks;
+    /** What a node writes to. */
+    NodeDisk disk(int id) {
+        return smallDisks ? mounted.get(id) : new QuotaFill(processes.dataFolder(id));
     }
 
     /** Has everything on disk stay when this is closed. */

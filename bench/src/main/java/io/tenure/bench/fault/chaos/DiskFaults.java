@@ -28,12 +28,12 @@ final class DiskFaults {
     private String full(List<Integer> ids) throws IOException, InterruptedException {
         try {
             for (int id : ids) {
-                arena.disks().get(id).fill(arena.random().nextInt(BLOCKS_LEFT_MAX));
+                arena.machines().disk(id).fill(arena.random().nextInt(BLOCKS_LEFT_MAX));
             }
             arena.last();
         } finally {
             for (int id : ids) {
-                arena.disks().get(id).free();
+                arena.machines().disk(id).free();
             }
         }
         return "nodes " + ids;

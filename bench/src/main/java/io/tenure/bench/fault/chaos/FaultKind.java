@@ -65,7 +65,13 @@ public enum FaultKind {
     /** A follower's disk is full for a while. */
     FULL_DISK_FOLLOWER,
     /** Every node's disk is full for a while. */
-    FULL_DISK_ALL;
+    FULL_DISK_ALL,
+    /** The leader is replaced by a new node, while other nodes are killed, stopped or isolated. */
+    REPLACE_LEADER,
+    /** A follower is replaced in the same way. */
+    REPLACE_FOLLOWER,
+    /** A node is killed for good, and is replaced in the same way. */
+    REPLACE_DEAD;
 
     /** As the command line and the table have it: {@code kill-leader}. */
     public String label() {
@@ -75,6 +81,11 @@ public enum FaultKind {
     /** Whether it fills a disk. */
     public boolean fillsDisk() {
         return label().startsWith("full-disk");
+    }
+
+    /** Whether it changes the members, and so the storage format. */
+    public boolean changesMembers() {
+        return label().startsWith("replace");
     }
 
     /** The labels of all, in order. */

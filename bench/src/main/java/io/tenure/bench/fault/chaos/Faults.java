@@ -8,12 +8,14 @@ final class Faults {
     private final LinkFaults links;
     private final FileFaults files;
     private final DiskFaults disks;
+    private final MemberFaults members;
 
     Faults(Arena arena) {
         processes = new ProcessFaults(arena);
         links = new LinkFaults(arena);
         files = new FileFaults(arena);
         disks = new DiskFaults(arena);
+        members = new MemberFaults(arena, processes, links);
     }
 
     /**
@@ -53,6 +55,9 @@ final class Faults {
             case FULL_DISK_LEADER -> disks.fullLeader();
             case FULL_DISK_FOLLOWER -> disks.fullFollower();
             case FULL_DISK_ALL -> disks.fullAll();
+            case REPLACE_LEADER -> members.replaceLeader();
+            case REPLACE_FOLLOWER -> members.replaceFollower();
+            case REPLACE_DEAD -> members.replaceDead();
         };
     }
 }

@@ -63,11 +63,14 @@ final class LinkFaults {
     }
 
     String isolateFollower() throws InterruptedException {
-        int follower = arena.otherThan(arena.leader().id());
-        Cut cut = isolate(follower);
+        return isolated(arena.otherThan(arena.leader().id()));
+    }
+
+    String isolated(int id) throws InterruptedException {
+        Cut cut = isolate(id);
         arena.last();
         arena.net().heal();
-        return "node " + follower + ", " + cut;
+        return "node " + id + ", " + cut;
     }
 
     private Cut isolate(int id) {
@@ -80,15 +83,19 @@ final class LinkFaults {
     }
 
     String slowLinks() throws InterruptedException {
+        slowDown();
+        arena.last();
+        arena.last();
+        arena.net().heal();
+        return "all";
+    }
+
+    void slowDown() {
         for (int from : arena.cluster().ids()) {
             for (int to : arena.others(from)) {
                 arena.net().set(Arena.place(from), Arena.place(to), slow());
             }
         }
-        arena.last();
-        arena.last();
-        arena.net().heal();
-        return "all";
     }
 
     private LinkConditions slow() {

@@ -41,7 +41,7 @@ final class ProcessFaults {
         return killed(cluster.ids());
     }
 
-    private String killed(List<Integer> ids) throws IOException, InterruptedException {
+    String killed(List<Integer> ids) throws IOException, InterruptedException {
         for (int id : ids) {
             cluster.kill(id);
         }
@@ -70,7 +70,7 @@ final class ProcessFaults {
         return paused(cluster.ids());
     }
 
-    private String paused(List<Integer> ids) throws IOException, InterruptedException {
+    String paused(List<Integer> ids) throws IOException, InterruptedException {
         try {
             for (int id : ids) {
                 cluster.pause(id);
@@ -102,7 +102,7 @@ final class ProcessFaults {
         return "nodes " + cluster.ids();
     }
 
-    private String restarted(int id) throws IOException, InterruptedException {
+    String restarted(int id) throws IOException, InterruptedException {
         int code = cluster.terminate(id);
         if (code != 0 && code != EXIT_OF_TERM) {
             throw new IllegalStateException(

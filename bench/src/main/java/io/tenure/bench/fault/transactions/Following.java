@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * Follows what the other loads write, in three ways: a watcher at the leader, which has to move when that fails; a cached view; and a
@@ -60,9 +61,9 @@ final class Following implements AutoCloseable {
     }
 
     /** Takes the next changes; {@code byNode} has a client for each node that knows no other. */
-    void watch(List<TenureClient> byNode) {
+    void watch(IntFunction<TenureClient> byNode) {
         try {
-            take(byNode.get(node)
+            take(byNode.apply(node)
                     .watch(range, WatchPosition.parse(position.toString()))
                     .next());
         } catch (NotDoneException e) {

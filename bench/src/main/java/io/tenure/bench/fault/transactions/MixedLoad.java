@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Loads side by side, on keys of their own: a counter, two locks, two keys that change together, and deletes and compare-and-set on a few keys; and watchers of them all. One thread controls it.
@@ -49,7 +51,7 @@ public final class MixedLoad implements AutoCloseable {
     private final Twins twins;
     private final Fencing fencing = new Fencing(PREFIX, violations);
     private final List<TenureClient> writers = new ArrayList<>();
-    private final List<TenureClient> readers = new ArrayList<>();
+    private final Map<Integer, TenureClient> readers = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
     /** Null before the start. */
@@ -69,7 +71,7 @@ public final class MixedLoad implements AutoCloseable {
         this.cluster = cluster;
         this.pause = pause;
         this.patience = patience;
-        twins = new Twins(PREFIX, cluster.ids().size(), violations);
+        twins = new Twins(PREFIX, violations);
         for (int i = 0; i < REGISTERS; i++) {
             registers.add(new Register(PREFIX + "key" + i, violations));
         }
@@ -78,11 +80,11 @@ public final class MixedLoad implements AutoCloseable {
     /**
      * Has the cluster switch formats, and begins. All nodes must be running.
      *
-     * @param writing how the clients that write reach them
+     * @param writing how the clients that write reach them; it is asked again for each new client
      */
-    public void start(ClientOptions writing) throws InterruptedException {
+    public void start(Supplier<ClientOptions> writing) throws InterruptedException {
         for (int i = 0; i < CLIENTS; i++) {
-            TenureClient client = TenureClient.connect(writing);
+            TenureClient client = TenureClient.connect(writing.get());
             writers.add(client);
             // A client that knows the ids of all nodes follows no hint to an address that leads past a relay.
             await(
@@ -110,9 +112,9 @@ public final class MixedLoad implements AutoCloseable {
         }
         startReaders();
         for (TenureClient client : writers.subList(0, 2)) {
-            repeat("owner", () -> fencing.own(writing, client));
+            repeat("owner", () -> fencing.own(writing.get(), client));
         }
-        repeat("watcher", () -> following.watch(readers));
+        repeat("watcher", () -> following.watch(this::readerAt));
         repeat("viewer", following::compareView);
     }
 
@@ -125,15 +127,22 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     private void startReaders() {
-        for (int id : cluster.ids()) {
-            readers.add(
-                    TenureClient.connect(ClientOptions.of(cluster.address(id)).withTimeout(READ_TIMEOUT)));
+        for (TenureClient client : writers.subList(0, LEASE_READERS)) {
+            repeat("reader", () -> twins.look(client, ReadOptions.of(ReadMode.LEASE)));
         }
-        for (int i = 0; i < Math.max(READERS, LEASE_READERS + readers.size()); i++) {
-            TenureClient client = i < LEASE_READERS ? writers.get(i) : readers.get(i % readers.size());
-            ReadOptions how = ReadOptions.of(i < LEASE_READERS ? ReadMode.LEASE : ReadMode.FOLLOWER);
-            repeat("reader", () -> twins.look(client, how));
+        for (int i = 0; i < Math.max(READERS - LEASE_READERS, cluster.ids().size()); i++) {
+            int reader = i;
+            repeat("reader", () -> {
+                List<Integer> ids = cluster.ids();
+                twins.look(readerAt(ids.get(reader % ids.size())), ReadOptions.of(ReadMode.FOLLOWER));
+            });
         }
+    }
+
+    private TenureClient readerAt(int node) {
+        return readers.computeIfAbsent(
+                node,
+                id -> TenureClient.connect(ClientOptions.of(cluster.address(id)).withTimeout(READ_TIMEOUT)));
     }
 
     private void repeat(String name, Turn turn) {
@@ -260,6 +269,6 @@ public final class MixedLoad implements AutoCloseable {
             following.close();
         }
         writers.forEach(TenureClient::close);
-        readers.forEach(TenureClient::close);
+        readers.values().forEach(TenureClient::close);
     }
 }

@@ -83,7 +83,7 @@ public final class Trial {
             for (int id : cluster.ids()) {
                 relays.add("127.0.0.1:" + net.open(CLIENTS, NODES, cluster.clientPort(id)));
             }
-            load.start(ClientOptions.of(String.join(",", relays))
+            load.start(() -> ClientOptions.of(String.join(",", relays))
                     .withTimeout(PATIENCE)
                     .withAttemptTimeout(ATTEMPT));
             List<String> violations = new ArrayList<>();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /** Two counters that transactions always raise together, and readers that try to see half of one. Thread-safe. */
 final class Twins {
@@ -25,14 +25,13 @@ final class Twins {
     private final List<Step> behindLeft = new ArrayList<>();
     private final AtomicLong newest = new AtomicLong();
     private final AtomicLong readsOfBoth = new AtomicLong();
-    private final AtomicLongArray readsByNode;
+    private final Map<Integer, Long> readsByNode = new ConcurrentSkipListMap<>();
 
-    Twins(String prefix, int nodes, Violations violations) {
+    Twins(String prefix, Violations violations) {
         this.violations = violations;
         left = prefix + "left";
         right = prefix + "right";
         counter = new Counter(left, violations);
-        readsByNode = new AtomicLongArray(nodes);
         for (int i = 0; i < STEPS_BETWEEN; i++) {
             behindLeft.add(Step.set(prefix + i, "x"));
         }
@@ -60,7 +59,7 @@ final class Twins {
         for (String key : List.of(left, right, left)) {
             least = least();
             ReadResult read = client.read(key, how);
-            readsByNode.incrementAndGet(read.node());
+            readsByNode.merge(read.node(), 1L, Long::sum);
             saw(read.value(), least, how.mode() + " read of " + key + " at node " + read.node());
         }
     }
@@ -79,7 +78,7 @@ final class Twins {
     }
 
     boolean wasReadAt(int node) {
-        return readsByNode.get(node) > 0;
+        return readsByNode.containsKey(node);
     }
 
     void judge(Map<String, List<Version>> log) {

@@ -20,6 +20,7 @@ final class ChaosIT {
             FaultKind.ISOLATE_LEADER,
             FaultKind.SLOW_LINKS,
             FaultKind.TORN_TAIL,
+            FaultKind.REPLACE_LEADER,
             FaultKind.FULL_DISK_LEADER);
 
     @TempDir

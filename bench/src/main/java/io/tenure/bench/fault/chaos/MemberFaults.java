@@ -1,0 +1,85 @@
+package io.tenure.bench.fault.chaos;
+
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Replaces a member over slow links, and breaks other nodes while that is in progress. */
+final class MemberFaults {
+    private final Arena arena;
+    private final ProcessCluster cluster;
+    private final ProcessFaults processes;
+    private final LinkFaults links;
+
+    MemberFaults(Arena arena, ProcessFaults processes, LinkFaults links) {
+        this.arena = arena;
+        this.cluster = arena.cluster();
+        this.processes = processes;
+        this.links = links;
+    }
+
+    String replaceLeader() throws IOException, InterruptedException {
+        return replace(arena.leader().id());
+    }
+
+    String replaceFollower() throws IOException, InterruptedException {
+        return replace(arena.otherThan(arena.leader().id()));
+    }
+
+    String replaceDead() throws IOException, InterruptedException {
+        int dead = arena.otherThan(-1);
+        cluster.kill(dead);
+        return replace(dead);
+    }
+
+    private String replace(int old) throws IOException, InterruptedException {
+        int added = arena.machines().addReplacementOf(old);
+        links.slowDown();
+        cluster.start(added);
+        Await.await(
+                Arena.PATIENCE,
+                () -> cluster.report(added)
+                        .filter(status -> status.getMembersCount() > 0)
+                        .orElse(null),
+                () -> "node " + added + " to join. " + cluster.describe());
+        Await.pause(Duration.ofNanos(arena.random().nextLong(2 * arena.lease().toNanos())));
+        String broken = breakSome(arena.others(old));
+        arena.net().heal();
+        cluster.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList(), Arena.PATIENCE);
+        cluster.retire(old);
+        useRelays();
+        // The others are connected to it directly until it restarts.
+        processes.restarted(added);
+        return "node " + old + " by node " + added + "; " + broken;
+    }
+
+    /** {@code ids} are in random order. */
+    private String breakSome(List<Integer> ids) throws IOException, InterruptedException {
+        return switch (arena.random().nextInt(4)) {
+            case 0 -> "killed " + processes.killed(ids.subList(0, 1));
+            case 1 -> "killed " + processes.killed(ids);
+            case 2 -> "paused " + processes.paused(ids.subList(0, 1));
+            default -> "isolated " + links.isolated(ids.get(0));
+        };
+    }
+
+    /** A node enters its own address into the log, and that address would lead past every later cut. */
+    private void useRelays() throws IOException {
+        try (TenureClient client =
+                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Arena.PATIENCE))) {
+            for (Member member : client.members()) {
+                client.changeMembers(MemberChange.update(member.id())
+                        .withPeerAddress(arena.machines().relayAddress(member.id())));
+            }
+        } catch (TenureException e) {
+            throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.tenure.bench.fault.members;
+
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.LogText;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.Surroundings;
+import io.tenure.bench.relay.Cut;
+import io.tenure.bench.relay.LinkConditions;
+import io.tenure.bench.relay.RelayNet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Replaces one member after another with {@code join --replaces}, and kills nodes at a different step each time. The links between the
+ * nodes are slow until the step shows in their files, and are then cut, so that the change cannot go on before the kill.
+ */
+public final class Crashes {
+    /** The logs are soon compacted, and sending a snapshot takes a second or more. */
+    public static final List<String> SETTINGS = List.of(
+            "profile: geo",
+            "limits: {segmentBytes: 64 KiB, batchBytesMax: 16 KiB}",
+            "snapshots: {everyLogBytes: 64 KiB, keepLogBytes: 64 KiB, bytesPerSecondMax: 128 KiB}");
+
+    private static final double WRITES_PER_SECOND = 300;
+    private static final LinkConditions SLOW = LinkConditions.delayed(Duration.ofMillis(150));
+    private static final int ATTEMPTS_MAX = 3;
+    private static final String NODES = "nodes";
+
+    /** The steps of a change, in their order. */
+    public enum Step {
+        FORMAT_UPGRADE,
+        LEARNER_LINE,
+        SNAPSHOT_TRANSFER,
+        JOINT_LINE,
+        FINAL_LINE
+    }
+
+    /** Who is killed. */
+    public enum Victim {
+        /** It stays down until the next leader has completed the change. */
+        LEADER,
+        NEW_NODE,
+        ALL
+    }
+
+    /** Whom the new node replaces. */
+    public enum Replaced {
+        FOLLOWER,
+        LEADER
+    }
+
+    /** One replacement with one kill. Only the first of a cluster can hit the format upgrade. */
+    public record Case(Step step, Victim victim, Replaced replaced) {}
+
+    private final ProcessCluster cluster;
+    private final LoadedCluster loaded;
+    private final RelayNet net;
+    private final Consumer<String> progress;
+
+    private Crashes(ProcessCluster cluster, LoadedCluster loaded, RelayNet net, Consumer<String> progress) {
+        this.cluster = cluster;
+        this.loaded = loaded;
+        this.net = net;
+        this.progress = progress;
+    }
+
+    /**
+     * Plays the cases on one cluster, and returns what is wrong. A case whose kill misses its step is repeated.
+     *
+     * @throws IllegalStateException if a change is not completed in time
+     */
+    public static List<String> run(ClusterPlan plan, List<Case> cases, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (RelayNet net = new RelayNet(1);
+                ProcessCluster cluster = new ProcessCluster(plan, new Surroundings() {
+                    @Override
+                    public int peerPort(int from, int to, int peerPort) throws IOException {
+                        // Older nodes reach a new one directly, but it responds through a relay.
+                        return net.open(NODES, "to " + NODES, peerPort);
+                    }
+                });
+                LoadedCluster loaded = new LoadedCluster(cluster, WRITES_PER_SECOND)) {
+            Crashes crashes = new Crashes(cluster, loaded, net, progress);
+            List<String> problems = new ArrayList<>();
+            for (Case each : cases) {
+                int attemptsLeft = each.step == Step.FORMAT_UPGRADE ? 1 : ATTEMPTS_MAX;
+                while (attemptsLeft > 0 && crashes.play(each) != each.step) {
+                    attemptsLeft--;
+                }
+                if (attemptsLeft == 0) {
+                    problems.add("no kill has hit the step of " + each);
+                }
+            }
+            problems.addAll(loaded.finish(true, progress));
+            return problems;
+        }
+    }
+
+    /** Returns the step that the kill has hit. */
+    private Step play(Case wanted) throws IOException, InterruptedException {
+        if (wanted.step == Step.SNAPSHOT_TRANSFER) {
+            loaded.await("compacted logs", () -> cluster.ids().stream().allMatch(this::isCompacted));
+        }
+        loaded.awaitWrites(0.2);
+        List<Integer> before = loaded.leaderLast();
+        int old = before.get(wanted.replaced == Replaced.LEADER ? before.size() - 1 : 0);
+        int added = cluster.addNode("--replaces", Integer.toString(old));
+        net.set(NODES, "to " + NODES, SLOW);
+        cluster.start(added);
+        loaded.await("the step " + wanted.step, () -> hasReached(wanted.step, added));
+        net.set(NODES, "to " + NODES, SLOW.with(Cut.HOLD));
+        List<Integer> victims = victims(wanted.victim, added);
+        victims.forEach(id -> cluster.process(id).destroy());
+        for (int id : victims) {
+            cluster.kill(id);
+        }
+        Step hit = latestStep(added);
+        List<Integer> holders = holders(hit, added);
+        long killedAt = System.nanoTime();
+        net.heal();
+        complete(wanted.victim == Victim.LEADER ? List.of() : victims, old);
+        progress.accept(String.format(
+                Locale.ROOT,
+                "%d replaces %s %d: killed %-8s %-12s at %-17s (in the files of %s%s); complete after %.1f s",
+                added,
+                words(wanted.replaced),
+                old,
+                words(wanted.victim),
+                victims,
+                words(hit),
+                holders,
+                hit == wanted.step ? "" : "; MISSED " + words(wanted.step),
+                (System.nanoTime() - killedAt) / 1e9));
+        return hit;
+    }
+
+    private List<Integer> victims(Victim victim, int added) throws InterruptedException {
+        return switch (victim) {
+            case LEADER -> List.of(loaded.leader());
+            case NEW_NODE -> List.of(added);
+            case ALL -> cluster.ids();
+        };
+    }
+
+    private void complete(List<Integer> restarted, int old) throws IOException, InterruptedException {
+        for (int id : restarted) {
+            cluster.start(id);
+        }
+        loaded.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList());
+        cluster.retire(old);
+        for (int id : cluster.ids()) {
+            if (!cluster.isRunning(id)) {
+                cluster.start(id);
+            }
+            cluster.awaitCaughtUp(id, LoadedCluster.PATIENCE);
+        }
+    }
+
+    /** A change may need no snapshot, and then the wait ends with the joint line. */
+    private boolean hasReached(Step step, int added) {
+        return !holders(step, added).isEmpty()
+                || (step == Step.SNAPSHOT_TRANSFER && hasReached(Step.JOINT_LINE, added));
+    }
+
+    private Step latestStep(int added) {
+        Step latest = Step.FORMAT_UPGRADE;
+        for (Step step : Step.values()) {
+            latest = holders(step, added).isEmpty() ? latest : step;
+        }
+        return latest;
+    }
+
+    /** The nodes whose files show the step. */
+    private List<Integer> holders(Step step, int added) {
+        return cluster.ids().stream()
+                .filter(id -> switch (step) {
+                    case FORMAT_UPGRADE -> logHas(id, "\nFORMAT 3 ");
+                    case LEARNER_LINE -> logHas(id, " id=" + added + ",role=learner");
+                    case SNAPSHOT_TRANSFER -> id == added && isReceivingSnapshot(id);
+                    case JOINT_LINE -> logHas(id, " id=" + added + ",role=incoming");
+                    case FINAL_LINE -> logHas(id, " id=" + added + ",role=voter");
+                })
+                .toList();
+    }
+
+    private boolean isReceivingSnapshot(int id) {
+        return cluster.dataFolder(id).resolve("snapshot.in").toFile().length() > 0;
+    }
+
+    private boolean isCompacted(int id) {
+        return log(id).firstIndex() > 1;
+    }
+
+    private boolean logHas(int id, String text) {
+        return log(id).text().contains(text);
+    }
+
+    private LogText log(int id) {
+        try {
+            return cluster.log(id);
+        } catch (NoSuchFileException e) {
+            // The node has no directory yet, or has just renamed or deleted a file.
+            return Files.isDirectory(cluster.dataFolder(id)) ? log(id) : new LogText("");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String words(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

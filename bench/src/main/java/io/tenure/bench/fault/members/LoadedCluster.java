@@ -1,0 +1,194 @@
+package io.tenure.bench.fault.members;
+
+import io.tenure.bench.fault.failover.Judgement;
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.LogArchive;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.members.MemberChange;
+import io.tenure.history.History;
+import io.tenure.history.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** A cluster under a steady load of writes and a tenth as many reads, and the steps that an operator takes on it. Not thread-safe. */
+final class LoadedCluster implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final String KEY_PREFIX = "load";
+    private static final int KEYS = 2_000;
+    private static final int VALUE_BYTES = 100;
+    private static final int OUTSTANDING_MAX = 4_096;
+    private static final int WRITES_PER_READ = 10;
+
+    private final ProcessCluster cluster;
+    private final double writesPerSecond;
+    private final LogArchive archive;
+    private final TenureClient operator;
+    private final TenureTarget target;
+    private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
+    private final Latencies writeLatencies = new Latencies();
+    private final Load writes;
+    private final Load reads;
+
+    /** Starts the nodes and the load. The clients are given the addresses of the founding members only. */
+    LoadedCluster(ProcessCluster cluster, double writesPerSecond) throws IOException, InterruptedException {
+        this.cluster = cluster;
+        this.writesPerSecond = writesPerSecond;
+        cluster.startAll();
+        for (int id : cluster.ids()) {
+            cluster.awaitCaughtUp(id, PATIENCE);
+        }
+        archive = new LogArchive(cluster);
+        operator = TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));
+        target = TenureTarget.connect(cluster.addresses());
+        writeLatencies.open();
+        writes = start(Workload.SET, writesPerSecond, writeLatencies);
+        reads = start(Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
+    }
+
+    private Load start(Workload workload, double perSecond, Latencies latencies) {
+        LoadPlan plan = new LoadPlan(workload, OUTSTANDING_MAX, perSecond, KEYS, KEY_PREFIX, VALUE_BYTES, true);
+        Load load = new Load(plan, List.of(target), workload.name(), latencies, operations::add);
+        load.start();
+        return load;
+    }
+
+    /** A client for everything but the load. Its keys must not begin with "load". */
+    TenureClient operator() {
+        return operator;
+    }
+
+    int leader() throws InterruptedException {
+        return cluster.awaitLeader(PATIENCE).id();
+    }
+
+    /** All nodes, with the leader last. */
+    List<Integer> leaderLast() throws InterruptedException {
+        int leader = leader();
+        return cluster.ids().stream()
+                .sorted(Comparator.comparing(id -> id == leader))
+                .toList();
+    }
+
+    /** Starts new nodes as learners, and makes them voters in one change. */
+    void grow(int count) throws IOException, InterruptedException {
+        int[] ids = new int[count];
+        for (int i = 0; i < count; i++) {
+            ids[i] = cluster.addNode();
+            cluster.start(ids[i]);
+            // IDs must rise, so the next node may join only after this one.
+            cluster.awaitCaughtUp(ids[i], PATIENCE);
+        }
+        operator.changeMembers(MemberChange.add(ids));
+        awaitVoters(cluster.ids());
+    }
+
+    /** Removes members in one change, and stops them. */
+    void remove(int... ids) throws InterruptedException {
+        operator.changeMembers(MemberChange.remove(ids));
+        for (int id : ids) {
+            cluster.retire(id);
+        }
+        awaitVoters(cluster.ids());
+    }
+
+    /** Replaces a member by a new node that runs {@code join --replaces}, and stops it. */
+    void replace(int old) throws IOException, InterruptedException {
+        cluster.start(cluster.addNode("--replaces", Integer.toString(old)));
+        awaitVoters(cluster.ids().stream().filter(id -> id != old).toList());
+        cluster.retire(old);
+    }
+
+    void awaitVoters(List<Integer> ids) throws InterruptedException {
+        cluster.awaitVoters(ids, PATIENCE);
+    }
+
+    /** Restarts the running nodes one at a time, the leader last, and waits for each to catch up. */
+    void restartInTurn() throws IOException, InterruptedException {
+        for (int id : leaderLast()) {
+            if (cluster.isRunning(id)) {
+                cluster.terminate(id);
+                cluster.start(id);
+                cluster.awaitCaughtUp(id, PATIENCE);
+            }
+        }
+    }
+
+    void await(String what, BooleanSupplier condition) throws InterruptedException {
+        Await.await(
+                PATIENCE, () -> condition.getAsBoolean() ? Boolean.TRUE : null, () -> what + ". " + cluster.describe());
+    }
+
+    /** Waits until as many more writes are acknowledged as the load issues in this time. */
+    void awaitWrites(double seconds) throws InterruptedException {
+        long goal = writes.done() + (long) (seconds * writesPerSecond);
+        await("acknowledged writes", () -> writes.done() >= goal);
+    }
+
+    /** The longest wait of a write that has ended since the last call, counted from when the write was due. */
+    Duration takeLongestWait() {
+        writeLatencies.collect();
+        Duration longest = Duration.ofNanos(writeLatencies.total().getMaxValue());
+        writeLatencies.total().reset();
+        return longest;
+    }
+
+    /**
+     * Stops the load, and returns what is wrong with the history, the logs and the snapshots.
+     *
+     * @param mayFail whether the cluster was without a majority, so that operations were allowed to fail
+     */
+    List<String> finish(boolean mayFail, Consumer<String> progress) throws IOException, InterruptedException {
+        List<String> problems = new ArrayList<>();
+        long failed = 0;
+        for (Load load : List.of(writes, reads)) {
+            if (!load.stop(PATIENCE)) {
+                problems.add("some operations have no outcome after " + PATIENCE.toSeconds() + " s");
+            }
+            long failures = load.errors() + load.unknown() + load.notIssued();
+            if (load.invalid() != null || (failures > 0 && !mayFail)) {
+                problems.add(failures + " operations failed, the first with " + load.firstError());
+            }
+            failed += failures;
+        }
+        progress.accept(String.format(
+                Locale.ROOT,
+                "%,d writes and %,d reads were acknowledged, and %,d operations failed",
+                writes.done(),
+                reads.done(),
+                failed));
+        History history = new History();
+        operations.forEach(history::add);
+        problems.addAll(Judgement.problems(
+                cluster, archive, history, PATIENCE, key -> !key.startsWith(KEY_PREFIX), log -> List.of()));
+        return problems;
+    }
+
+    @Override
+    public void close() {
+        target.close();
+        operator.close();
+        archive.close();
+        try {
+            writes.stop(Duration.ofSeconds(1));
+            reads.stop(Duration.ofSeconds(1));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.tenure.bench.fault.members;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/** {@code kv shell} of an older release, which keeps one SDK client for as long as it runs. */
+final class OldClient implements AutoCloseable {
+    private static final String KEY = "old-client";
+
+    private final Process process;
+    private final Path output;
+    private final Writer input;
+    private int writes;
+
+    OldClient(Path kvJar, String addresses, Path output) throws IOException {
+        this.output = output;
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        process = new ProcessBuilder(java, "-Xmx64m", "-jar", kvJar.toString(), "--cluster", addresses, "shell")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        input = process.outputWriter(StandardCharsets.UTF_8);
+    }
+
+    /** Has it read, list the nodes and write, and waits until the cluster has the write. */
+    void use(LoadedCluster loaded) throws IOException, InterruptedException {
+        String value = Integer.toString(++writes);
+        input.write("get " + KEY + "\nstatus\nset " + KEY + " " + value + "\n");
+        input.flush();
+        loaded.await(
+                "a write of the old client; see " + output,
+                () -> loaded.operator().get(KEY).orElse("").equals(value));
+    }
+
+    /** Ends its input, and returns whether all its commands have succeeded. */
+    boolean finish() throws IOException, InterruptedException {
+        input.close();
+        return process.waitFor(LoadedCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+    }
+}

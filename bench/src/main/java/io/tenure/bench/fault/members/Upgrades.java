@@ -1,0 +1,176 @@
+package io.tenure.bench.fault.members;
+
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.recipes.FencedLock;
+import io.tenure.client.recipes.HeldKey;
+import io.tenure.client.recipes.KeepAlive;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Changes the members of a cluster under load that was founded by a release which cannot change them. */
+public final class Upgrades {
+    /** Snapshots are frequent, so that each release reads those of the other. */
+    public static final List<String> SETTINGS = List.of(
+            "profile: lan",
+            "limits: {segmentBytes: 128 KiB}",
+            "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 256 KiB}");
+
+    private static final double WRITES_PER_SECOND = 1_000;
+    private static final Duration LOCK_TIME_TO_LIVE = Duration.ofSeconds(10);
+
+    private final ClusterPlan older;
+    private final ClusterPlan newer;
+    private final ProcessCluster cluster;
+    private final LoadedCluster loaded;
+    private final Consumer<String> progress;
+    private final List<String> problems = new ArrayList<>();
+
+    private Upgrades(
+            ClusterPlan older,
+            ClusterPlan newer,
+            ProcessCluster cluster,
+            LoadedCluster loaded,
+            Consumer<String> progress) {
+        this.older = older;
+        this.newer = newer;
+        this.cluster = cluster;
+        this.loaded = loaded;
+        this.progress = progress;
+    }
+
+    /**
+     * Kills a member, upgrades the others, and replaces the dead one. Returns what is wrong.
+     *
+     * @param newer its program and its settings are those after the upgrade
+     */
+    public static List<String> replaceDeadMember(ClusterPlan older, ClusterPlan newer, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (ProcessCluster cluster = new ProcessCluster(older);
+                LoadedCluster loaded = new LoadedCluster(cluster, WRITES_PER_SECOND)) {
+            loaded.awaitWrites(0.5);
+            int dead = loaded.leader();
+            cluster.kill(dead);
+            new Upgrades(older, newer, cluster, loaded, progress).restartAs(newer);
+            loaded.replace(dead);
+            loaded.awaitWrites(0.5);
+            progress.accept(
+                    "node " + dead + " died before the upgrade, and was replaced: the voters are " + cluster.ids());
+            // Two of three members were down during each restart.
+            return loaded.finish(true, progress);
+        }
+    }
+
+    /**
+     * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns what is wrong.
+     *
+     * @param holdsLock whether a lock is held throughout, which puts the old cluster into format 2
+     */
+    public static List<String> upgradeAndGrow(
+            ClusterPlan older, ClusterPlan newer, Path oldKvJar, boolean holdsLock, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (ProcessCluster cluster = new ProcessCluster(older);
+                LoadedCluster loaded = new LoadedCluster(cluster, WRITES_PER_SECOND);
+                OldClient client = new OldClient(
+                        oldKvJar, cluster.addresses(), older.folder().resolve("kv.out"))) {
+            Upgrades upgrades = new Upgrades(older, newer, cluster, loaded, progress);
+            try (KeepAlive keepAlive = new KeepAlive(loaded.operator(), LOCK_TIME_TO_LIVE)) {
+                Optional<HeldKey> lock = holdsLock
+                        ? Optional.of(new FencedLock(keepAlive, "lock", "owner")
+                                .tryAcquire()
+                                .orElseThrow())
+                        : Optional.empty();
+                upgrades.upgradeAndGrow(client, lock);
+            }
+            upgrades.startOldProgram();
+            upgrades.require(client.finish(), "a command of the old client has failed; see kv.out");
+            upgrades.problems.addAll(loaded.finish(false, progress));
+            return upgrades.problems;
+        }
+    }
+
+    private void upgradeAndGrow(OldClient client, Optional<HeldKey> lock) throws IOException, InterruptedException {
+        int format = lock.isPresent() ? 2 : 1;
+        check("the start", format, client, lock);
+        restartAs(newer);
+        check("the upgrade", format, client, lock);
+        restartAs(older);
+        check("the rollback", format, client, lock);
+        restartAs(newer);
+        check("the second upgrade", format, client, lock);
+        loaded.grow(2);
+        check("growing to five", 3, client, lock);
+        loaded.operator().transfer(cluster.nextId() - 1);
+        check("a transfer to a new member", 3, client, lock);
+        restartAs(newer);
+        check("a rolling restart", 3, client, lock);
+    }
+
+    private void restartAs(ClusterPlan version) throws IOException, InterruptedException {
+        cluster.changeProgram(version.nodeJar());
+        cluster.changeSettings(version.settings());
+        loaded.restartInTurn();
+    }
+
+    private void check(String after, int format, OldClient client, Optional<HeldKey> lock)
+            throws IOException, InterruptedException {
+        loaded.awaitWrites(1);
+        client.use(loaded);
+        long actual = cluster.report(loaded.leader()).orElseThrow().getNumbersList().stream()
+                .filter(number -> number.getName().equals("format"))
+                .findAny()
+                .orElseThrow()
+                .getValue();
+        require(actual == format, "after " + after + " the format is " + actual + " instead of " + format);
+        lock.ifPresent(held -> require(
+                held.isHeld()
+                        && loaded.operator().set("guarded", "x", held.guard()).held(),
+                "after " + after + " the lock has lost its guard"));
+        progress.accept("after " + after + ": format " + actual + ", members " + cluster.ids()
+                + lock.map(held -> ", fencing token " + held.token()).orElse(""));
+    }
+
+    /** The old program must refuse a data directory in format 3, and leave it as it is. */
+    private void startOldProgram() throws IOException, InterruptedException {
+        int founder = 0;
+        cluster.terminate(founder);
+        Map<Path, String> before = files(founder);
+        cluster.changeProgram(older.nodeJar());
+        cluster.start(founder);
+        loaded.await("the old program to refuse format 3", () -> !cluster.isRunning(founder));
+        require(cluster.terminate(founder) != 0, "the old program has ended without an error");
+        require(files(founder).equals(before), "the old program has changed a data directory in format 3");
+        List<String> said = cluster.process(founder).lastWords().lines().toList();
+        progress.accept("the old program refuses format 3: " + said.get(said.size() - 1));
+        cluster.changeProgram(newer.nodeJar());
+        cluster.start(founder);
+        cluster.awaitCaughtUp(founder, LoadedCluster.PATIENCE);
+    }
+
+    /** A fingerprint of each file of a node. */
+    private Map<Path, String> files(int id) throws IOException {
+        Map<Path, String> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(cluster.dataFolder(id))) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                files.put(file, Files.size(file) + " " + Arrays.hashCode(Files.readAllBytes(file)));
+            }
+        }
+        return files;
+    }
+
+    private void require(boolean condition, String problem) {
+        if (!condition) {
+            problems.add(problem);
+        }
+    }
+}

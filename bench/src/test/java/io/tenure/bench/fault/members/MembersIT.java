@@ -1,0 +1,51 @@
+package io.tenure.bench.fault.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.fault.members.Crashes.Case;
+import io.tenure.bench.fault.members.Crashes.Replaced;
+import io.tenure.bench.fault.members.Crashes.Step;
+import io.tenure.bench.fault.members.Crashes.Victim;
+import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.JvmOptions;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Short runs of {@code bench.jar members}. They compare no latencies, because the machine may be busy. */
+final class MembersIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void noOperationFailsWhileTheClusterGrowsShrinksAndIsReplaced() throws Exception {
+        Resizing.Result result = Resizing.run(plan(1, Resizing.SETTINGS), 300, 0.1, line -> {});
+
+        assertThat(result.problems()).isEmpty();
+    }
+
+    @Test
+    void aChangeIsCompletedAfterACrash() throws Exception {
+        List<Case> cases = List.of(
+                new Case(Step.FORMAT_UPGRADE, Victim.LEADER, Replaced.FOLLOWER),
+                new Case(Step.JOINT_LINE, Victim.ALL, Replaced.LEADER));
+
+        assertThat(Crashes.run(plan(3, Crashes.SETTINGS), cases, line -> {})).isEmpty();
+    }
+
+    /** With {@code formatMax: 2}, a node holds off format 3 as an older release does. */
+    @Test
+    void aMemberThatDiedBeforeTheUpgradeIsReplaced() throws Exception {
+        ClusterPlan older = plan(3, List.of("profile: lan", "formatMax: 2"));
+        ClusterPlan newer = plan(3, List.of("profile: lan"));
+
+        assertThat(Upgrades.replaceDeadMember(older, newer, line -> {})).isEmpty();
+    }
+
+    private ClusterPlan plan(int nodes, List<String> settings) throws Exception {
+        return new ClusterPlan(nodes, ClusterPlan.nodeJarOfThisBuild(), folder, settings, JvmOptions.SHORT_LIVED)
+                .withJvmOption(ClassArchive.NODE.option());
+    }
+}
