@@ -111,10 +111,11 @@ final class LeaderCalls implements AutoCloseable {
                 .allMatch(address -> problems.getOrDefault(address, "").endsWith(UnjoinedPort.neverJoined(clusterId)));
     }
 
-    /** Why the last call has found no leader. */
+    /** Why the last call has found no leader. The text does not depend on the order in which the addresses were tried. */
     String problems() {
         return problems.entrySet().stream()
                 .map(each -> each.getKey() + ": " + each.getValue())
+                .sorted()
                 .collect(Collectors.joining("; "));
     }
 

@@ -100,6 +100,23 @@ final class JoinerTest {
         }
     }
 
+    /** A waiting node logs the reason whenever it changes, and then also shortens its pause. */
+    @Test
+    void theReasonForWaitingStaysTheSameWhileNothingChanges() throws Exception {
+        found();
+        Settings learner = new Joiner(
+                        new FileDisk(), settings(1, "test"), new Joiner.Options(clients(1), List.of(), false))
+                .register();
+        running.remove(0).close();
+        running.put(1, TenureNode.start(learner));
+        try (LeaderCalls calls = new LeaderCalls("test", clients(2))) {
+            assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+            String first = calls.problems();
+            assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+            assertThat(calls.problems()).isEqualTo(first);
+        }
+    }
+
     @Test
     void aJoinThatIsRepeatedAfterACrashGetsTheSameId() throws Exception {
         found();
