@@ -157,7 +157,7 @@ public final class Upgrades {
         cluster.awaitCaughtUp(founder, LoadedCluster.PATIENCE);
     }
 
-    /** A fingerprint of each file of a node. */
+    /** A fingerprint of each file of a node, except the lock file, into which each start writes its process ID. */
     private Map<Path, String> files(int id) throws IOException {
         Map<Path, String> files = new TreeMap<>();
         try (Stream<Path> all = Files.walk(cluster.dataFolder(id))) {
@@ -165,6 +165,7 @@ public final class Upgrades {
                 files.put(file, Files.size(file) + " " + Arrays.hashCode(Files.readAllBytes(file)));
             }
         }
+        files.remove(cluster.dataFolder(id).resolve("lock"));
         return files;
     }
 
