@@ -57,10 +57,6 @@ final class BenchTest {
                 "scenarios --profile lan       | scenarios: Invalid value for option '--profile': expected one of"
                         + " [ASSIGNMENT, SHORT] (case-insensitive) but was 'lan'",
                 "scenarios --node-jar none.jar | scenarios: none.jar is missing; build it with: mvn package -DskipTests",
-                "members resize --rate 0       | members: --rate must be at least 1",
-                "members upgrades              | members: upgrades needs --old-build, and the other checks do not take it",
-                "chaos --plain --faults replace-dead | chaos: --plain cannot be combined with the replace faults, because they"
-                        + " upgrade the storage format",
                 "flips --times 0               | flips: --times, --keys and --rate must be greater than 0",
                 "flips --nodes 5               | flips: --nodes must be 3: an entry rots on two of three",
                 "bigdata --keys 0              | bigdata: --keys, --value-size, --seconds, --wiped-rate and"
@@ -101,6 +97,8 @@ final class BenchTest {
                 "--rate 0           | chaos: --clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than"
                         + " 0",
                 "--nodes 2          | chaos: --nodes must be at least 3: fewer can't do without one",
+                "--plain --faults replace-dead | chaos: --plain cannot be combined with the replace faults, because they"
+                        + " upgrade the storage format",
                 "--profile wan      | chaos: --profile must be one of [assignment, geo, lan], not wan",
                 "--node-jar no.jar  | chaos: no.jar is missing; build it with: mvn package -DskipTests"
             })
@@ -109,6 +107,21 @@ final class BenchTest {
         CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(("chaos " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString().lines().findFirst()).contains(complaint);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "resize --rate 0             | members: --rate must be at least 1",
+                "upgrades                    | members: upgrades needs --old-build",
+                "upgrades --old-build absent | node.jar is missing; build that checkout"
+            })
+    void membersExitsWith2IfItCannotRun(String arguments, String complaint) {
+        StringWriter err = new StringWriter();
+        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        assertThat(command.execute(("members " + arguments).split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(complaint);
     }
 
     @ParameterizedTest
