@@ -47,6 +47,11 @@ final class ReplicaStorage {
 
     private static final int SNAPSHOT_TASKS_MAX = 64;
 
+    /** A backup is sent at the rate limit for snapshots divided by this, to spare the latency of writes. */
+    private static final int BACKUP_RATE_SHARE = 8;
+
+    private static final long BACKUP_BYTES_PER_SECOND_MIN = 1 << 20;
+
     /** Deletions may use disk space of up to the size of a snapshot divided by this. */
     private static final int DELETIONS_SHARE = 4;
 
@@ -228,6 +233,7 @@ final class ReplicaStorage {
     private BackupStage newBackupStage(Inbox<Response> responses) {
         String path = new LogDirectory(dependencies.disk(), settings.nodeFolder()).snapshot();
         LongConsumer want = index -> {
+            snapshots.onWantedForBackup(index);
             queues.wantedSnapshot.accumulateAndGet(index, Math::max);
             wakeups.raft.wake();
         };
@@ -240,9 +246,13 @@ final class ReplicaStorage {
                         abandonedSnapshots::get,
                         snapshots::writtenBytes),
                 dependencies.clock(),
-                settings.snapshots().bytesPerSecondMax(),
+                backupBytesPerSecondMax(settings.snapshots().bytesPerSecondMax()),
                 backupReads,
                 responses);
+    }
+
+    private static long backupBytesPerSecondMax(long snapshotLimit) {
+        return Math.min(snapshotLimit, Math.max(BACKUP_BYTES_PER_SECOND_MIN, snapshotLimit / BACKUP_RATE_SHARE));
     }
 
     private <T> Consumer<T> afterDisk(Consumer<T> consumer) {

@@ -29,6 +29,9 @@ final class SnapshotStage implements Stage {
     /** A turn that took longer than this waited for the disk, not for a processor. */
     private static final long REST_NANOS_MAX = 10_000_000;
 
+    /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
+    private static final int BACKUP_REST_FACTOR = 9;
+
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private final Disk disk;
@@ -48,6 +51,11 @@ final class SnapshotStage implements Stage {
     private SnapshotTask.Load loading;
     private long pacedNanos;
     private volatile long writtenBytes;
+
+    /** The index that the latest backup needs, and the last index of the latest finished snapshot. */
+    private volatile long backupIndex;
+
+    private long finishedIndex;
 
     /**
      * Makes the stage.
@@ -81,6 +89,11 @@ final class SnapshotStage implements Stage {
     /** Of the snapshot that is being written; 0 if none is. Any thread. */
     long writtenBytes() {
         return writtenBytes;
+    }
+
+    /** A backup waits for a snapshot that includes this index. Any thread. */
+    void onWantedForBackup(long index) {
+        backupIndex = index;
     }
 
     @Override
@@ -177,7 +190,10 @@ final class SnapshotStage implements Stage {
         long tookNanos = endNanos - beginNanos;
         long dueNanos = (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / bytesPerSecondMax);
         // Time that was lost is not made up for: that would be a burst.
-        long restNanos = Math.max(Math.min(tookNanos, REST_NANOS_MAX), dueNanos - tookNanos);
+        boolean isForBackup = finishedIndex < backupIndex
+                && backupIndex <= writing.header().last().index();
+        long restNanos = Math.max(
+                Math.min(tookNanos, REST_NANOS_MAX) * (isForBackup ? BACKUP_REST_FACTOR : 1), dueNanos - tookNanos);
         pacedNanos = endNanos + restNanos;
         return restNanos > 0 ? 0 : 1;
     }
@@ -197,6 +213,7 @@ final class SnapshotStage implements Stage {
 
     private void finish() throws IOException {
         writer.finish();
+        finishedIndex = writing.header().last().index();
         writing.values().close();
         applierWakeup.wake(); // It counts what the snapshot has held.
         written.accept(new WrittenSnapshot(writing.header().last(), writer.bytes()));

@@ -110,6 +110,21 @@ final class SnapshotStageTest {
     }
 
     @Test
+    void onlyTheSnapshotThatABackupWaitsForTakesATenthOfAProcessor() {
+        SnapshotStage stage = stage();
+        long workNanos = VALUES * NANOS_A_VALUE;
+        stage.onWantedForBackup(LAST.index());
+        ask();
+        run(stage);
+        long firstNanos = nowNanos;
+        assertThat(firstNanos).isGreaterThan(9 * workNanos);
+
+        ask();
+        run(stage);
+        assertThat(nowNanos - firstNanos).isLessThan(3 * workNanos);
+    }
+
+    @Test
     void theFileStatesTheRequestedIndex() throws IOException {
         ask();
         run(stage());

@@ -26,8 +26,8 @@ import java.util.List;
 
 /** Takes a backup that includes every write that was acknowledged before it began. It prefers followers, to spare the leader. */
 public final class Backup {
-    /** A node sorts its keys before it writes the first byte, and at the lowest rate limit it pauses for a minute between writes. */
-    public static final Duration STALL_MAX = Duration.ofMinutes(2);
+    /** A node sorts its keys, with a tenth of a CPU, before it writes the first byte. A large store needs minutes for that. */
+    public static final Duration STALL_MAX = Duration.ofMinutes(10);
 
     private final TenureClient client;
     private final BackupOutput output;
