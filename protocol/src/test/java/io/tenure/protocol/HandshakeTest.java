@@ -55,9 +55,10 @@ class HandshakeTest {
     void aRefusalReachesTheConnectingSideWithItsReason() {
         EmbeddedChannel channel = connecting(null);
 
-        send(channel, HelloReply.newBuilder().setReason("go away").build());
+        HelloReply refusal = HelloReply.newBuilder().setReason("go away").build();
+        send(channel, refusal);
 
-        assertThat(events).containsExactly(new HandshakeEvent.Refused("refused by the other side: go away"));
+        assertThat(events).containsExactly(new HandshakeEvent.Refused("refused by the other side: go away", refusal));
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -67,7 +68,7 @@ class HandshakeTest {
 
         send(channel, ACCEPTED);
 
-        assertThat(events).containsExactly(new HandshakeEvent.Refused("wrong cluster"));
+        assertThat(events).containsExactly(new HandshakeEvent.Refused("wrong cluster", ACCEPTED));
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -75,10 +76,12 @@ class HandshakeTest {
     void anotherVersionIsRefusedByTheConnectingSideToo() {
         EmbeddedChannel channel = connecting(null);
 
-        send(channel, ACCEPTED.toBuilder().setProtocolVersion(9).build());
+        HelloReply reply = ACCEPTED.toBuilder().setProtocolVersion(9).build();
+        send(channel, reply);
 
         assertThat(events)
-                .containsExactly(new HandshakeEvent.Refused("the other side speaks protocol version 9, this one 3"));
+                .containsExactly(
+                        new HandshakeEvent.Refused("the other side speaks protocol version 9, this one 3", reply));
         assertThat(channel.isOpen()).isFalse();
     }
 
