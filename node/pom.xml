@@ -74,7 +74,7 @@
       <artifactId>jline</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the listener that sends the logs of tests to files. -->
+    <!-- For the listener that sends the logs of tests to files, and to run the test of each mutant. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -94,12 +94,6 @@
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Runs the test of each mutant. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The coverage-guided fuzzer; it runs in processes of its own. -->

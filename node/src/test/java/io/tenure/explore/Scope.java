@@ -3,12 +3,16 @@ package io.tenure.explore;
 import io.tenure.raft.Parameters;
 import io.tenure.raft.Timing;
 import io.tenure.raft.lease.ClockDrift;
+import java.util.List;
 
 /** What is explored: everything that can happen within these bounds. */
 final class Scope {
     static final int NODES = 3;
     /** As many as there may be. */
     static final int ANY = -1;
+
+    /** By their numbers on the command line. */
+    private static final List<MemberChange> CHANGES = List.of(MemberChange.values());
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER_NANOS = 1_000_000_000_000_000L;
@@ -107,10 +111,10 @@ final class Scope {
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
             case "--change" -> {
-                if (value >= MemberChange.values().length) {
+                if (value >= CHANGES.size()) {
                     return false;
                 }
-                change = MemberChange.values()[value];
+                change = CHANGES.get(value);
                 distinct |= change != MemberChange.NONE;
             }
             case "--broad" -> broad = value != 0;
