@@ -18,23 +18,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A mutant counts as killed only if its own test has failed because of it. */
 final class MutantRunnerTest {
     private static final String KILLER = "PaperTest#halfOfTheVotesElectNobody";
-    private static final String MAJORITY = "return voters / 2 + 1;";
+    private static final String MAJORITY = "return half.length / 2 + 1;";
 
     @TempDir
     private Path work;
 
     @Test
     void aMutantThatFailsItsTestIsKilled() throws Exception {
-        assertThat(run(MAJORITY, "return voters / 2;", Duration.ofMinutes(2)))
+        assertThat(run(MAJORITY, "return half.length / 2;", Duration.ofMinutes(2)))
                 .contains("example: killed by " + KILLER)
                 .endsWith("exit code 0");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            return voters / 2 + 1; | return 1 + voters / 2;         | passes
-            return voters / 2 + 1; | return nothing;                | does not compile
-            return voters / 2 + 1; | throw new NoSuchMethodError(); | fails for another reason
+            return half.length / 2 + 1; | return 1 + half.length / 2;    | passes
+            return half.length / 2 + 1; | return nothing;                | does not compile
+            return half.length / 2 + 1; | throw new NoSuchMethodError(); | fails for another reason
             sorted                 | other                          | must occur once in Quorum
             record HardState       | record Other                   | occurs 0 times; it occurs in HardState
             """)
@@ -46,7 +46,7 @@ final class MutantRunnerTest {
 
     @Test
     void aTestThatTakesTooLongKillsNothing() throws Exception {
-        assertThat(run(MAJORITY, "return voters / 2;", Duration.ZERO))
+        assertThat(run(MAJORITY, "return half.length / 2;", Duration.ZERO))
                 .contains("example: SURVIVED", "did not end")
                 .endsWith("exit code 1");
     }
