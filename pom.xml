@@ -125,6 +125,12 @@
       </dependency>
       <dependency>
         <groupId>io.tenure</groupId>
+        <artifactId>protocol</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tenure</groupId>
         <artifactId>client</artifactId>
         <version>${project.version}</version>
         <classifier>plain</classifier>
@@ -224,6 +230,11 @@
             <artifactId>netty-transport-udt</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-pkitesting</artifactId>
+        <version>${netty.version}</version>
       </dependency>
       <!-- For the node alone, so the SDK and kv stay without it. -->
       <dependency>

@@ -51,6 +51,18 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- For TestCertificates. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -177,6 +189,7 @@
                   <include>io.netty:netty-buffer</include>
                   <include>io.netty:netty-codec-base</include>
                   <include>io.netty:netty-common</include>
+                  <include>io.netty:netty-handler</include>
                   <include>io.netty:netty-resolver</include>
                   <include>io.netty:netty-transport</include>
                   <include>io.netty:netty-transport-classes-epoll</include>

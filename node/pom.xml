@@ -102,6 +102,18 @@
       <artifactId>jazzer</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For TestCertificates. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

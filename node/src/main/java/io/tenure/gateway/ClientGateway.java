@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.cluster.ClusterView;
 import io.tenure.kv.watch.Watcher;
 import io.tenure.kv.watch.Watches;
@@ -17,9 +18,9 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransferRequest;
@@ -30,6 +31,11 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Role;
 import io.tenure.raft.Timing;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Needs;
+import io.tenure.security.Refusal;
+import io.tenure.security.Users;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
@@ -46,7 +52,7 @@ import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 
 /**
- * Where client requests enter a replica and responses leave it. Every request passes {@link #admit}. Lease reads are then served at
+ * Where client requests enter a replica and responses leave it. Every request passes the {@link RequestGate}. Lease reads are then served at
  * once; other requests get a ticket and go to the Raft core. Nothing blocks: a request that does not fit gets BUSY, and its connection
  * is not read until there is capacity. Confined to the network thread.
  */
@@ -104,6 +110,7 @@ public final class ClientGateway implements Stage {
         private long unflushedBytes;
         private long reads;
         private long writes;
+        private String lastAudited;
         int tickets;
 
         private Client(Caller caller, ClientConnection connection) {
@@ -119,9 +126,9 @@ public final class ClientGateway implements Stage {
             ClientQueues queues,
             ReplicaView replica,
             GatewayLimits limits,
-            RequestGate gate,
+            Access access,
             RequestListener listener) {
-        this.gate = gate;
+        this.gate = new RequestGate(access);
         this.clock = clock;
         this.queues = queues;
         this.replica = replica;
@@ -168,9 +175,10 @@ public final class ClientGateway implements Stage {
         long id = request.getId();
         if (client.closed
                 || refuse(client, id, requests.read(request))
-                || refuse(client, id, admit(client.caller, visitor -> visitor.visit(request)))) {
+                || deny(client, id, gate.check(client.caller, request))) {
             return;
         }
+        client.lastAudited = gate.audit(request, client.lastAudited);
         if (responses.isRemoved() && !request.hasStatus()) {
             respond(client, responses.removed(id));
             return;
@@ -184,7 +192,7 @@ public final class ClientGateway implements Stage {
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case BACKUP -> onBackup(client, id, request.getBackup());
-            case MEMBERS -> onMembers(client, id, request.getMembers());
+            case MEMBERS, USERS -> onAdmin(client, request);
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
         }
@@ -194,14 +202,40 @@ public final class ClientGateway implements Stage {
     public void onRequest(Client client, SetFrame set) {
         if (!client.closed
                 && !refuse(client, set.id(), requests.read(set))
-                && !refuse(client, set.id(), admit(client.caller, requests.write()))) {
+                && !deny(client, set.id(), gate.check(client.caller, "SET", requests.write()))) {
             onWrite(client, set.id(), requests.write());
         }
     }
 
-    /** The one point that every request passes. Returns why the request is refused, or null. */
-    public String admit(Caller caller, RequestGate.Keys keys) {
-        return gate.refusal(caller, keys);
+    /** Checks a request that a port serves or forwards itself. Returns why it is refused, or null; a refusal is recorded. */
+    public Refusal admit(Caller caller, String action, Needs needs) {
+        return gate.access().check(caller, action, needs);
+    }
+
+    /** Any thread may use it. */
+    public Access access() {
+        return gate.access();
+    }
+
+    private boolean deny(Client client, long id, Refusal refusal) {
+        if (refusal != null) {
+            respond(client, responses.denied(id, refusal.reason()));
+        }
+        return refusal != null;
+    }
+
+    /** A client that is told "expired" opens a session of its own, and treats a retry of an earlier write as unknown. */
+    private boolean refuseForeignSession(Client client, long id, long session) {
+        boolean isForeign = !gate.mayUse(client.caller, session);
+        if (isForeign) {
+            respond(client, responses.foreignSession(id));
+        }
+        return isForeign;
+    }
+
+    /** Data may be newer than a revocation that was applied after the request was checked. The client then asks again. */
+    private ClientReply unlessUsersChanged(long usersVersion, ClientReply reply) {
+        return gate.isCurrent(usersVersion) ? reply : responses.usersChanged(reply.getId());
     }
 
     private boolean refuse(Client client, long id, String wrong) {
@@ -237,14 +271,14 @@ public final class ClientGateway implements Stage {
         boolean byLease = mode == ReadMode.LEASE || mode == ReadMode.FOLLOWER || mode == ReadMode.BOUNDED;
         if (byLease && leaseRead.read(key)) {
             meter.onReadAtOnce(mode);
-            respond(client, responses.leaseRead(id, shape, leaseRead));
+            respond(client, unlessUsersChanged(gate.usersVersion(), responses.leaseRead(id, shape, leaseRead)));
             return;
         }
         boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
         long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
         if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
             meter.onReadAtOnce(mode);
-            respond(client, responses.localRead(id, shape, localRead));
+            respond(client, unlessUsersChanged(gate.usersVersion(), responses.localRead(id, shape, localRead)));
             return;
         }
         long ticket = take(client, id, kindOf(mode));
@@ -264,18 +298,19 @@ public final class ClientGateway implements Stage {
      * @return false if that can't be done now: the read must be asked for as a request
      */
     public boolean readAtOnce(Caller caller, byte[] key, long leastIndex, long ageMillisMax, Consumer<byte[]> found) {
+        long usersVersion = gate.versionFor(caller);
         if (key.length > Limits.KEY_BYTES_MAX
                 || (ageMillisMax > 0 && responses.isRemoved())
-                || admit(caller, visitor -> visitor.reads(ByteString.copyFrom(key))) != null) {
+                || access().refusal(caller.identity(), visitor -> visitor.reads(UnsafeByteOperations.unsafeWrap(key)))
+                        != null) {
             return false;
         }
-        if (leaseRead.read(key)) {
-            found.accept(leaseRead.keyValue());
-        } else if (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax)) {
-            found.accept(localRead.keyValue());
-        } else {
+        boolean isByLease = leaseRead.read(key);
+        boolean isRead = isByLease || (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax));
+        if (!isRead || !gate.isCurrent(usersVersion)) {
             return false;
         }
+        found.accept(isByLease ? leaseRead.keyValue() : localRead.keyValue());
         if (leads() && listener.takesNext()) {
             listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
         }
@@ -339,6 +374,7 @@ public final class ClientGateway implements Stage {
 
     /** Takes no ticket: those who wait for changes must not keep out those who make them. */
     private void onWatch(Client client, long id, WatchRequest request) {
+        long usersVersion = gate.usersVersion();
         Watcher watcher = new Watcher() {
             @Override
             public boolean hasRoom() {
@@ -347,7 +383,7 @@ public final class ClientGateway implements Stage {
 
             @Override
             public void onChanges(long index, WatchReply reply) {
-                send(client, responses.changes(id, index, reply));
+                send(client, unlessUsersChanged(usersVersion, responses.changes(id, index, reply)));
             }
 
             @Override
@@ -375,6 +411,10 @@ public final class ClientGateway implements Stage {
     }
 
     private void onTransaction(Client client, ClientRequest request) {
+        if (refuseForeignSession(
+                client, request.getId(), request.getTransaction().getSession())) {
+            return;
+        }
         if (leads()) {
             client.writes++;
             meter.onTransaction(request.getTransaction());
@@ -382,7 +422,11 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(client, request.getId(), ticket, ring.offer(ticket, request));
+            handOver(
+                    client,
+                    request.getId(),
+                    ticket,
+                    ring.offerUsersVersion(gate.usersVersion()) && ring.offer(ticket, request));
         }
     }
 
@@ -427,6 +471,9 @@ public final class ClientGateway implements Stage {
     }
 
     private void onWrite(Client client, long id, Write write) {
+        if (refuseForeignSession(client, id, write.session())) {
+            return;
+        }
         if (leads()) {
             client.writes++;
             meter.onSet(write.isCompareAndSet());
@@ -440,7 +487,7 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, id, Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(client, id, ticket, ring.offerWrite(ticket, write));
+            handOver(client, id, ticket, ring.offerUsersVersion(gate.usersVersion()) && ring.offerWrite(ticket, write));
         }
     }
 
@@ -455,18 +502,23 @@ public final class ClientGateway implements Stage {
             client.reads = 0;
             client.writes = 0;
         }
-        respond(client, responses.nodeStatus(id, request.getSlowWrites() ? recorder.slowest(now()) : List.of()));
+        List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(now()) : List.of();
+        respond(client, responses.nodeStatus(id, slowWrites, gate.isMonitor()));
     }
 
     private void onOpenSession(Client client, long id) {
         long ticket = take(client, id, Tickets.Kind.OPEN_SESSION);
         if (ticket != Tickets.NONE) {
-            handOver(client, id, ticket, ring.offerOpenSession(ticket));
+            handOver(client, id, ticket, ring.offerOpenSession(ticket, gate.sessionOwner(client.caller)));
         }
     }
 
     /** Not through the ring, where requests wait for the very transfer. */
     private void onTransfer(Client client, long id, TransferRequest transfer) {
+        if (gate.usersVersion() != Users.ANY_VERSION && !hasAppliedAllUsers()) {
+            respond(client, responses.usersChanged(id));
+            return;
+        }
         long ticket = take(client, id, Tickets.Kind.TRANSFER);
         if (ticket != Tickets.NONE) {
             int target = transfer.hasTarget() ? transfer.getTarget() : Input.Transfer.ANY;
@@ -482,10 +534,20 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    private void onMembers(Client client, long id, MembersRequest request) {
-        long ticket = take(client, id, Tickets.Kind.MEMBERS);
+    private boolean hasAppliedAllUsers() {
+        return replica.store().appliedIndex()
+                        >= replica.published().lastUserIndex.get()
+                && gate.isCurrent(gate.usersVersion());
+    }
+
+    private void onAdmin(Client client, ClientRequest request) {
+        long ticket = take(client, request.getId(), Tickets.Kind.ADMIN);
         if (ticket != Tickets.NONE) {
-            handOver(client, id, ticket, queues.members().offer(new MembersCall(ticket, request)));
+            handOver(
+                    client,
+                    request.getId(),
+                    ticket,
+                    queues.admin().offer(new AdminCall(ticket, request, gate.usersVersion())));
         }
     }
 
@@ -502,7 +564,7 @@ public final class ClientGateway implements Stage {
     }
 
     private long take(Client client, long id, Tickets.Kind kind) {
-        long ticket = tickets.take(client, id, kind, now());
+        long ticket = tickets.take(client, id, kind, now(), gate.usersVersion());
         if (ticket == Tickets.NONE) {
             refuseBusy(client, id, "the node has reached its limit of " + limits.ticketsMax() + " requests in flight");
         }
@@ -559,6 +621,7 @@ public final class ClientGateway implements Stage {
         isNowKnown = false;
         int count = flushesOwed == 0 ? takeReplies() : 0;
         boolean watchesHaveMore = watches.turn();
+        gate.closeRevoked();
         flushAnswered();
         if (count > 0) {
             resumePaused();
@@ -606,8 +669,8 @@ public final class ClientGateway implements Stage {
             send(page.ticket(), slot -> responses.page(tickets.requestId(slot), tickets.kind(slot), page));
         } else if (answer instanceof Response.BackupPart part) {
             send(part.ticket(), slot -> responses.backup(tickets.requestId(slot), part));
-        } else if (answer instanceof Response.Members members) {
-            send(members.ticket(), slot -> responses.members(tickets.requestId(slot), members));
+        } else if (answer instanceof Response.Administered admin) {
+            send(admin.ticket(), slot -> responses.administered(tickets.requestId(slot), admin));
         } else if (answer instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(tickets.requestId(slot), invalid.reason()));
         } else {
@@ -673,6 +736,9 @@ public final class ClientGateway implements Stage {
         }
         Client client = tickets.client(slot);
         ClientReply answer = client.closed ? null : answerOfSlot.apply(slot);
+        if (answer != null && (tickets.mode(slot) != null || tickets.kind(slot) == Tickets.Kind.BACKUP)) {
+            answer = unlessUsersChanged(tickets.usersVersion(slot), answer);
+        }
         if (answer != null && tickets.mode(slot) != null && client.connection.isCongested()) {
             // The client can repeat a read. More results would soon have its connection closed, with its writes in
             // flight.

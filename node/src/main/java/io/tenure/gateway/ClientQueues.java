@@ -26,4 +26,4 @@ public record ClientQueues(
         HistoryFeed history,
         Inbox<CommitTimes> commitTimes,
         Inbox<BackupRead> backups,
-        Inbox<MembersCall> members) {}
+        Inbox<AdminCall> admin) {}

@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Users;
 import io.tenure.storage.entry.Operation;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,6 +34,9 @@ public final class ClientRing {
     /** Keeps the place of a request that waits in {@link #parsed}. */
     private static final int PARSED = 2;
 
+    /** Says which version of the users has admitted the writes that follow. It has no ticket. */
+    private static final int USERS_VERSION = 3;
+
     /** What a key takes of memory in a parsed request, beside its bytes. */
     private static final int PARSED_KEY_BYTES = 128;
     /** A read has this type and the number of its mode on the wire, a write the other and the place of its operation. */
@@ -45,6 +49,7 @@ public final class ClientRing {
 
     private static final int TICKET = 0;
     private static final int LEAST_INDEX = 8;
+    private static final int OWNER = 8;
     private static final int READ_HEADER = 8;
     private static final int READ_HERE_HEADER = 16;
 
@@ -69,6 +74,12 @@ public final class ClientRing {
     /** Taken out last. */
     private final Write taken = new Write();
 
+    /** The version that was last put in. Only the gateway's thread uses it. */
+    private long offeredUsersVersion = Users.ANY_VERSION;
+
+    /** The version that was last taken out. */
+    private long usersVersion = Users.ANY_VERSION;
+
     /** Receives the requests, on the consumer's thread. */
     public interface Handler {
         /** A write; as it is during the call only. */
@@ -80,8 +91,8 @@ public final class ClientRing {
         /** A transaction that is well-formed. */
         void onTransaction(long ticket, TransactionRequest transaction);
 
-        /** A client wants a session. */
-        void onOpenSession(long ticket);
+        /** A client wants a session; {@code owner} is the number of its user, or 0. */
+        void onOpenSession(long ticket, int owner);
 
         /** Asked after each request. If it is false, the other requests stay in the ring. */
         default boolean takesMore() {
@@ -100,6 +111,26 @@ public final class ClientRing {
         ring = new ManyToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
                         .order(ByteOrder.nativeOrder())));
+    }
+
+    /** Notes which version of the users has admitted the next writes; false if the ring is full. */
+    boolean offerUsersVersion(long version) {
+        if (version == offeredUsersVersion) {
+            return true;
+        }
+        int at = ring.tryClaim(USERS_VERSION, Long.BYTES);
+        if (at < 0) {
+            return false;
+        }
+        ring.buffer().putLong(at, version);
+        ring.commit(at);
+        offeredUsersVersion = version;
+        return true;
+    }
+
+    /** The version of the users that has admitted the write that was last taken out. Consumer's thread. */
+    public long usersVersion() {
+        return usersVersion;
     }
 
     /** Puts a write in; false if the ring is full. */
@@ -165,12 +196,13 @@ public final class ClientRing {
     }
 
     /** Puts the wish for a session in; false if the ring is full. */
-    public boolean offerOpenSession(long ticket) {
-        int at = ring.tryClaim(OPEN_SESSION, 8);
+    public boolean offerOpenSession(long ticket, int owner) {
+        int at = ring.tryClaim(OPEN_SESSION, OWNER + Integer.BYTES);
         if (at < 0) {
             return false;
         }
-        ring.buffer().putLong(at, ticket);
+        ring.buffer().putLong(at + TICKET, ticket);
+        ring.buffer().putInt(at + OWNER, owner);
         ring.commit(at);
         return true;
     }
@@ -203,8 +235,10 @@ public final class ClientRing {
             handler.onRead(ticket, mode, leastIndex, new Query.Keys(List.of(key)));
         } else if (type == PARSED) {
             deliver(handler, parsed.remove());
+        } else if (type == USERS_VERSION) {
+            usersVersion = buffer.getLong(at);
         } else {
-            handler.onOpenSession(ticket);
+            handler.onOpenSession(ticket, buffer.getInt(at + OWNER));
         }
     }
 

@@ -1,67 +1,153 @@
 package io.tenure.gateway;
 
-import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest;
-import io.tenure.protocol.proto.KeySpan;
-import io.tenure.protocol.proto.KeyStep;
-import io.tenure.protocol.proto.StepKind;
-import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.ForwardedCallers;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
+import io.tenure.security.Refusal;
+import io.tenure.security.SessionIds;
+import io.tenure.security.User;
+import io.tenure.security.UserText;
+import io.tenure.security.Users;
 
 /**
- * Decides whether a valid request may run, on every port and fast path. It is asked again about a request that is retried on a slower
- * path or forwarded, so it must have no side effects.
+ * Applies {@link Access} to one request at a time. It also notes which version of the users has admitted the request, because this
+ * node may not have applied a revocation yet. Confined to the network thread.
  */
-@FunctionalInterface
-public interface RequestGate {
-    /** Admits every request. */
-    RequestGate OPEN = (caller, keys) -> null;
+final class RequestGate {
+    private static final Refusal NOT_A_NODE = new Refusal(false, "only a node may send a request for another caller");
 
-    /** Returns why the request is refused, or null to admit it. {@code keys} is valid only during the call. */
-    String refusal(Caller caller, Keys keys);
+    private final Access access;
+    private Caller caller;
+    private long usersVersion;
 
-    /** The keys that a request touches. They are listed on demand, so a gate that ignores them costs nothing. */
-    interface Keys {
-        /** Reports each key and range, some perhaps more than once. */
-        void accept(Visitor visitor);
+    /** The version for which the connections of removed users were last closed. */
+    private long enforcedVersion;
+
+    RequestGate(Access access) {
+        this.access = access;
     }
 
-    /** Receives the keys of a request. */
-    interface Visitor {
-        void reads(ByteString key);
+    Access access() {
+        return access;
+    }
 
-        void readsRange(KeySpan range);
-
-        void writes(ByteString key);
-
-        /** Visits the keys of a request. The parts that a request does not have are empty. */
-        default void visit(ClientRequest request) {
-            if (request.hasSet()) {
-                writes(request.getSet().getKey());
-            } else if (request.hasGet()) {
-                reads(request.getGet().getKey());
-            } else if (request.hasScan() || request.hasWatch()) {
-                readsRange(
-                        request.hasScan()
-                                ? request.getScan().getSpan()
-                                : request.getWatch().getSpan());
-            }
-            if (request.hasBackup()) {
-                readsRange(KeySpan.getDefaultInstance());
-            }
-            request.getGetMany().getKeysList().forEach(this::reads);
-            visit(request.getTransaction());
+    /** Returns why a request from this connection is refused, or null. */
+    Refusal check(Caller connection, ClientRequest request) {
+        String action = request.getOperationCase().name();
+        if (!request.hasCaller()) {
+            return check(connection, action, Needs.of(request));
         }
+        if (connection.identity().kind() != Identity.Kind.NODE) {
+            access.audit().refused(connection, action, NOT_A_NODE.reason());
+            return NOT_A_NODE;
+        }
+        return check(ForwardedCallers.decode(request.getCaller()), action, Needs.of(request));
+    }
 
-        default void visit(TransactionRequest transaction) {
-            transaction.getConditionsList().forEach(condition -> reads(condition.getKey()));
-            for (KeyStep step : transaction.getStepsList()) {
-                step.getConditionsList().forEach(condition -> reads(condition.getKey()));
-                if (step.getKind() == StepKind.GET) {
-                    reads(step.getKey());
-                } else {
-                    writes(step.getKey());
-                }
-            }
+    Refusal check(Caller checked, String action, Needs needs) {
+        caller = checked;
+        usersVersion = versionFor(checked);
+        return access.check(checked, action, needs);
+    }
+
+    /** The version of the users that the last check has used, or an older one; {@link Users#ANY_VERSION} if the caller was no user. */
+    long usersVersion() {
+        return usersVersion;
+    }
+
+    long versionFor(Caller checked) {
+        return checked.identity().kind() == Identity.Kind.USER ? access.users().version() : Users.ANY_VERSION;
+    }
+
+    /** Whether a check against this version still holds. */
+    boolean isCurrent(long version) {
+        return version == Users.ANY_VERSION || version == access.users().version();
+    }
+
+    /** Whether the caller of the last check may see the numbers in a status. */
+    boolean isMonitor() {
+        return access.refusal(caller.identity(), Needs.of(Privilege.MONITOR)) == null;
+    }
+
+    /** The owner of the sessions that this connection opens. A forwarder uses its node's session for all its callers. */
+    int sessionOwner(Caller connection) {
+        User user = connection.identity().kind() == Identity.Kind.USER
+                ? access.users().of(connection.identity())
+                : null;
+        return user == null ? SessionIds.NO_USER : user.number();
+    }
+
+    /** Whether a connection may write under this session ID. If not, that is recorded. */
+    boolean mayUse(Caller connection, long session) {
+        if (connection.identity().kind() != Identity.Kind.USER) {
+            return true;
+        }
+        int owner = SessionIds.ownerOf(session);
+        if (owner != SessionIds.NO_USER && owner == sessionOwner(connection)) {
+            return true;
+        }
+        access.audit().refused(connection, "WRITE", "the session belongs to another caller");
+        return false;
+    }
+
+    /**
+     * Records an administrative request that the last check has admitted. Clients repeat these requests until they are complete, so
+     * one that is the same as the connection's {@code previous} one is not recorded again.
+     *
+     * @return the value of {@code previous} for the connection's next request
+     */
+    String audit(ClientRequest request, String previous) {
+        String action = switch (request.getOperationCase()) {
+            case TRANSFER ->
+                "TRANSFER to "
+                        + (request.getTransfer().hasTarget()
+                                ? "node " + request.getTransfer().getTarget()
+                                : "any node");
+            case BACKUP ->
+                request.getBackup().getDownload() == 0
+                        ? "BACKUP from index " + request.getBackup().getLeastIndex()
+                        : null;
+            case MEMBERS -> Needs.isChange(request.getMembers()) ? describe(request.getMembers()) : null;
+            case USERS -> describe(request.getUsers());
+            default -> null;
+        };
+        if (action != null && (request.hasTransfer() || !action.equals(previous))) {
+            access.audit().allowed(caller, action);
+        }
+        return action == null ? previous : action;
+    }
+
+    private static String describe(MembersRequest request) {
+        return "MEMBERS"
+                + (request.hasJoin() ? " join " + request.getJoin().getPeerAddress() : "")
+                + (request.hasUpdate() ? " update " + request.getUpdate().getNodeId() : "")
+                + (request.getAddCount() > 0 ? " add " + request.getAddList() : "")
+                + (request.getRemoveCount() > 0 ? " remove " + request.getRemoveList() : "");
+    }
+
+    private static String describe(UsersRequest request) {
+        String change = " on version " + request.getBasedOn();
+        return switch (request.getChangeCase()) {
+            case PUT ->
+                "USERS put " + request.getName() + UserText.rightsOf(request.getPut()) + " tokens="
+                        + request.getPut().getTokenHashesCount() + change;
+            case REMOVE -> "USERS remove " + request.getName() + change;
+            case CHANGE_NOT_SET -> request.getName().isEmpty() ? "USERS list" : null;
+        };
+    }
+
+    /** Closes the connections of users and tokens that were removed since the last call. */
+    void closeRevoked() {
+        long version = access.users().version();
+        if (version != enforcedVersion) {
+            enforcedVersion = version;
+            access.closeRevoked();
         }
     }
 }

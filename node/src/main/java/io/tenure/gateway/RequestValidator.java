@@ -16,6 +16,7 @@ import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.security.UserRules;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -54,9 +55,10 @@ final class RequestValidator {
             case BACKUP -> request.getBackup().getOffset() < 0 ? "the offset of a backup is negative" : null;
             case MEMBERS ->
                 Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
+            case USERS -> UserRules.wrongWith(request.getUsers());
             case OPEN_SESSION, TRANSFER -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup or members";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members or users";
         };
     }
 

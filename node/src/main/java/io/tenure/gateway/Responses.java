@@ -16,7 +16,6 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
-import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
@@ -84,10 +83,10 @@ final class Responses {
                 .build();
     }
 
-    ClientReply members(long requestId, Response.Members members) {
+    ClientReply administered(long requestId, Response.Administered result) {
         try {
-            return answer(requestId, Outcome.DONE, members.term(), cluster.nodeId())
-                    .setMembers(MembersReply.parseFrom(members.reply()))
+            return answer(requestId, Outcome.DONE, result.term(), cluster.nodeId())
+                    .mergeFrom(result.reply())
                     .build();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the Raft agent has made an invalid response", e);
@@ -115,6 +114,18 @@ final class Responses {
 
     ClientReply invalid(long requestId, String reason) {
         return notDone(requestId, Outcome.INVALID, reason);
+    }
+
+    ClientReply denied(long requestId, String reason) {
+        return notDone(requestId, Outcome.DENIED, reason);
+    }
+
+    ClientReply foreignSession(long requestId) {
+        return notDone(requestId, Outcome.SESSION_EXPIRED, "the session belongs to another caller");
+    }
+
+    ClientReply usersChanged(long requestId) {
+        return busy(requestId, "the users are being changed, so the request must be checked again");
     }
 
     ClientReply busy(long requestId, String reason) {
@@ -223,7 +234,7 @@ final class Responses {
                 withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
             case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
             case WRITE -> answer.setIndex(reply.index()).build();
-            case BACKUP, MEMBERS -> throw new IllegalArgumentException(kind + " has its own kind of response");
+            case BACKUP, ADMIN -> throw new IllegalArgumentException(kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();
             case OPEN_SESSION ->
                 answer.setSession(SessionOpened.newBuilder()
@@ -234,7 +245,8 @@ final class Responses {
         };
     }
 
-    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites) {
+    /** Only a monitor gets the numbers and the placement. */
+    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
@@ -258,11 +270,13 @@ final class Responses {
             told.setTiming(timing(status.timing()));
         }
         Placement placement = this.placement.get();
-        if (placement != null) {
+        if (placement != null && isMonitor) {
             told.setPlacement(PlacementCodec.encode(placement));
         }
-        numbers.forEach((name, number) ->
-                told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
+        if (isMonitor) {
+            numbers.forEach((name, number) ->
+                    told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
+        }
         members.current().members().stream()
                 .filter(member -> !member.clientAddress().isEmpty())
                 .forEach(member -> told.addMembers(MemberCodec.encode(member)));

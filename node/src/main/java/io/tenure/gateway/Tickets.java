@@ -17,7 +17,7 @@ final class Tickets {
         GET_BOUNDED,
         OPEN_SESSION,
         TRANSFER,
-        MEMBERS,
+        ADMIN,
         BACKUP
     }
 
@@ -40,6 +40,7 @@ final class Tickets {
     private final ReadMode[] modes;
     private final long[] arrivedAtNanos;
     private final CommitTimes[] times;
+    private final long[] usersVersions;
     private final long[] uses;
     private final int[] free;
     private int freeCount;
@@ -55,6 +56,7 @@ final class Tickets {
         modes = new ReadMode[ticketsMax];
         arrivedAtNanos = new long[ticketsMax];
         times = new CommitTimes[ticketsMax];
+        usersVersions = new long[ticketsMax];
         uses = new long[ticketsMax];
         free = new int[ticketsMax];
         Arrays.setAll(free, i -> ticketsMax - 1 - i);
@@ -66,7 +68,7 @@ final class Tickets {
     }
 
     /** Takes a ticket for the request, or {@link #NONE}. */
-    long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos) {
+    long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos, long usersVersion) {
         if (freeCount == 0) {
             return NONE;
         }
@@ -75,6 +77,7 @@ final class Tickets {
         requestIds[slot] = requestId;
         kinds[slot] = kind;
         arrivedAtNanos[slot] = nowNanos;
+        usersVersions[slot] = usersVersion;
         client.tickets++;
         return uses[slot] << SLOT_BITS | slot;
     }
@@ -115,6 +118,11 @@ final class Tickets {
 
     void setMode(long ticket, ReadMode mode) {
         modes[find(ticket)] = mode;
+    }
+
+    /** The version of the users that has admitted the request. */
+    long usersVersion(int slot) {
+        return usersVersions[slot];
     }
 
     long arrivedAtNanos(int slot) {

@@ -1,7 +1,8 @@
 package io.tenure.gateway;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.protocol.SetFrame;
+import io.tenure.security.Needs;
 import io.tenure.storage.entry.Operation;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -9,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A client's write, with its request ID, between the wire and the log. Each thread reuses one instance for all its
  * writes. Key and value are views, so they are valid only as long as the underlying buffer.
  */
-public final class Write implements RequestGate.Keys {
+public final class Write implements Needs {
     private final UnsafeBuffer key = new UnsafeBuffer();
     private final UnsafeBuffer value = new UnsafeBuffer();
     private Operation operation;
@@ -71,9 +72,8 @@ public final class Write implements RequestGate.Keys {
     }
 
     @Override
-    public void accept(RequestGate.Visitor visitor) {
-        byte[] copy = new byte[key.capacity()];
-        key.getBytes(0, copy);
-        visitor.writes(ByteString.copyFrom(copy));
+    public void declare(Visitor visitor) {
+        // The validator has wrapped an array.
+        visitor.writes(UnsafeByteOperations.unsafeWrap(key.byteArray(), key.wrapAdjustment(), key.capacity()));
     }
 }

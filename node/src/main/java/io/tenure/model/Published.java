@@ -3,6 +3,7 @@ package io.tenure.model;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.lease.Lease;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What the Raft agent publishes for other threads. Any thread may read it. */
@@ -18,6 +19,9 @@ public final class Published {
 
     /** Null until the replica has started. */
     public final AtomicReference<MemberView> members = new AtomicReference<>();
+
+    /** The log has no {@code USER} line after this index. */
+    public final AtomicLong lastUserIndex = new AtomicLong();
 
     public final PlacementState placement = new PlacementState();
 }

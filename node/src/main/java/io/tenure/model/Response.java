@@ -10,7 +10,7 @@ public sealed interface Response
                 Response.Page,
                 Response.Invalid,
                 Response.BackupPart,
-                Response.Members {
+                Response.Administered {
     /**
      * The result of a transaction.
      *
@@ -30,9 +30,9 @@ public sealed interface Response
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
     record BackupPart(long ticket, long download, boolean isBehind, long totalBytes, byte[] data) implements Response {}
 
-    /** The leader's response to a request about the members, as a serialized {@code MembersReply}. */
+    /** The result of a request about members or users; {@code reply} is a serialized {@code ClientReply} with only that part. */
     @SuppressWarnings("ArrayRecordComponent") // Nobody changes the array, or compares the records.
-    record Members(long ticket, long term, byte[] reply) implements Response {}
+    record Administered(long ticket, long term, byte[] reply) implements Response {}
 
     /** The request was not applied, and a retry would not help. {@code reason} is human-readable. */
     record Invalid(long ticket, String reason) implements Response {}

@@ -22,6 +22,9 @@ public sealed interface Input {
     /** A leader appends this small entry of its own, even if disks are full, unless it is handing over. Nobody gets a response. */
     record Administer(Entry entry) implements Input {}
 
+    /** A leader is to end its term. It may be elected again. */
+    record Resign() implements Input {}
+
     /** A peer says that a committed configuration has removed this node. */
     record Removed() implements Input {}
 

@@ -109,6 +109,8 @@ public final class Raft {
             onReconfigure(change.next());
         } else if (input instanceof Input.Administer administer) {
             onAdminister(administer.entry());
+        } else if (input instanceof Input.Resign) {
+            onResign();
         } else if (input instanceof Input.Removed) {
             onRemoved();
         } else {
@@ -677,6 +679,12 @@ public final class Raft {
     private void onAdminister(Entry entry) {
         if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !handover.isUnderWay()) {
             node.append(entry);
+        }
+    }
+
+    private void onResign() {
+        if (role instanceof Leader leader) {
+            resign(leader);
         }
     }
 

@@ -16,14 +16,16 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.replica.users.UserLines;
+import io.tenure.security.SessionIds;
 import io.tenure.stage.Clock;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyHash;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Handles the requests from the {@link ClientRing}. Writes are checked against the session table, encoded once and
@@ -36,6 +38,7 @@ final class ClientRequests implements ClientRing.Handler {
     private final Raft raft;
     private final SessionTable sessions;
     private final StateMachine store;
+    private final UserLines userLines;
     private final Consumer<Input> step;
     private final Consumer<Response> answers;
     private final TurnBudget budget;
@@ -43,7 +46,10 @@ final class ClientRequests implements ClientRing.Handler {
     private final Expiry expiry;
     private final ClientTransactions transactions;
     private final Long2ObjectHashMap<Query> queries = new Long2ObjectHashMap<>();
-    private final LongHashSet sessionTickets = new LongHashSet();
+    /** The owner of each session that waits to be opened, by ticket. */
+    private final Long2LongHashMap sessionOwners = new Long2LongHashMap(-1);
+
+    private final SessionIssuer issuer = new SessionIssuer();
 
     /** A transaction for which the last turn's budget was not enough. It goes before all in the ring. Null if there is none. */
     private Postponed postponed;
@@ -51,14 +57,16 @@ final class ClientRequests implements ClientRing.Handler {
     private record Postponed(long ticket, TransactionRequest transaction) {}
 
     private long readKeyBytes;
-    private long sessionsIssued;
-    private long sessionsIssuedInTerm = -1;
+
+    /** Where the writes come from. It knows which version of the users has admitted the latest one. */
+    private ClientRing source;
 
     /** Makes the handler; {@code step} has the core take in one thing, {@code answers} takes those that need no applying. */
     ClientRequests(
             Raft raft,
             SessionTable sessions,
             StateMachine store,
+            UserLines userLines,
             TransactionRules rules,
             Clock clock,
             Consumer<Input> step,
@@ -66,6 +74,7 @@ final class ClientRequests implements ClientRing.Handler {
         this.raft = raft;
         this.sessions = sessions;
         this.store = store;
+        this.userLines = userLines;
         this.step = step;
         this.answers = answers;
         budget = new TurnBudget(clock);
@@ -76,7 +85,11 @@ final class ClientRequests implements ClientRing.Handler {
 
     /** Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests. */
     void take(long now, ClientRing ring, int countMax) {
+        source = ring;
         budget.beginTurn();
+        if (issuer.isExhausted(raft.currentTerm())) {
+            step.accept(new Input.Resign());
+        }
         expiry.beginTurn(now);
         transactions.beginTurn();
         proposals.continueEncoding();
@@ -129,24 +142,21 @@ final class ClientRequests implements ClientRing.Handler {
      * then another leader may give the same id to somebody else.
      */
     void openSessions(List<Output.Ready> ready) {
-        if (!sessionTickets.isEmpty()) {
+        if (!sessionOwners.isEmpty()) {
             ready.removeIf(this::openSession);
         }
     }
 
     private boolean openSession(Output.Ready ready) {
-        boolean waits = sessionTickets.remove(ready.ticket());
-        if (waits) {
-            answers.accept(new Reply(
-                    ready.ticket(),
-                    Outcome.DONE,
-                    raft.currentTerm(),
-                    raft.leader(),
-                    ready.index(),
-                    nextSession(),
-                    null));
+        long owner = sessionOwners.remove(ready.ticket());
+        if (owner == sessionOwners.missingValue()) {
+            return false;
         }
-        return waits;
+        long session = issuer.next((int) owner, raft.currentTerm());
+        Outcome outcome = session == SessionIssuer.NONE ? Outcome.BUSY : Outcome.DONE;
+        answers.accept(
+                new Reply(ready.ticket(), outcome, raft.currentTerm(), raft.leader(), ready.index(), session, null));
+        return true;
     }
 
     /** Tells that the request is refused, and forgets it. */
@@ -156,7 +166,7 @@ final class ClientRequests implements ClientRing.Handler {
             return;
         }
         takeQuery(ticket);
-        sessionTickets.remove(ticket);
+        sessionOwners.remove(ticket);
         transactions.forget(ticket);
         answers.accept(new Reply(ticket, outcome, raft.currentTerm(), raft.leader(), 0, 0, null));
     }
@@ -231,8 +241,12 @@ final class ClientRequests implements ClientRing.Handler {
         }
         // Who comes with a session of a later term has found its leader already. What this one appends will
         // never be committed, and its table may take requests of such a session for new ones again and again.
-        if (raft.role() != Role.LEADER || termOf(session) > raft.currentTerm()) {
+        if (raft.role() != Role.LEADER || SessionIds.termOf(session) > raft.currentTerm()) {
             refuse(ticket, Outcome.NOT_LEADER);
+            return null;
+        }
+        if (!userLines.isCurrent(source.usersVersion())) {
+            refuse(ticket, Outcome.BUSY);
             return null;
         }
         proposals.proposeIfNamed(session, number);
@@ -276,23 +290,9 @@ final class ClientRequests implements ClientRing.Handler {
 
     /** Waits for an entry of this term, as a read does: a lower birth index could make the session seem expired. */
     @Override
-    public void onOpenSession(long ticket) {
-        sessionTickets.add(ticket);
+    public void onOpenSession(long ticket, int owner) {
+        sessionOwners.put(ticket, owner);
         step.accept(new Input.Read(ticket, KeyHash.NONE));
-    }
-
-    /** Unique without agreement: a term has one leader, and the leader counts. Never 0. */
-    private long nextSession() {
-        if (sessionsIssuedInTerm != raft.currentTerm()) {
-            sessionsIssuedInTerm = raft.currentTerm();
-            sessionsIssued = 0;
-        }
-        return (raft.currentTerm() + 1) << 32 | ++sessionsIssued;
-    }
-
-    /** The term in which {@link #nextSession} gave this id. */
-    private static long termOf(long session) {
-        return (session >>> 32) - 1;
     }
 
     private static byte[] bytes(DirectBuffer buffer) {

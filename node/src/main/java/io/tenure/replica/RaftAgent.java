@@ -13,6 +13,7 @@ import io.tenure.model.ReceivedSnapshot;
 import io.tenure.model.Response;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotRequest;
+import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Event;
 import io.tenure.raft.Input;
@@ -25,8 +26,8 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.MemberPublisher;
-import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
+import io.tenure.replica.users.UserLines;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import java.util.ArrayList;
@@ -43,8 +44,8 @@ final class RaftAgent implements Stage {
     /** The state outside the core that the agent reads, or keeps in step with the log. */
     record State(StateMachine store, SessionTable sessions, SnapshotSchedule snapshots, Published published) {}
 
-    /** The parts that list, change and publish the members, and choose the leader among them. */
-    record Members(MemberRequests requests, MemberPublisher publisher, LeaderPlacement placement) {}
+    /** The parts that serve administrative requests, publish the members, and choose the leader among them. */
+    record Members(AdminRequests requests, MemberPublisher publisher, LeaderPlacement placement) {}
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_A_TURN = 4096;
@@ -64,6 +65,7 @@ final class RaftAgent implements Stage {
     private final Members members;
     private final LeaderPlacement placement;
     private final RaftMeter meter;
+    private final UserLines userLines;
 
     /** What a peer has sent that is nothing for the core. */
     private record Aside(int from, PeerMessage message) {}
@@ -113,7 +115,8 @@ final class RaftAgent implements Stage {
         this.clock = clock;
         this.queues = queues;
         this.listener = listener;
-        this.requests = new ClientRequests(raft, sessions, store, rules, clock, this::step, replies::add);
+        this.userLines = members.requests().users().lines();
+        this.requests = new ClientRequests(raft, sessions, store, userLines, rules, clock, this::step, replies::add);
         meter = new RaftMeter(
                 raft,
                 rules.self(),
@@ -166,7 +169,7 @@ final class RaftAgent implements Stage {
         inputs.clear();
         tickIfDue(); // First of all: who has just woken from a pause may lead no more, and must not take writes in.
         takeRequests();
-        takeMemberRequests();
+        takeAdminRequests();
         tickIfDue();
         Input.Transfer transfer = placement.turn(now, raft);
         if (transfer != null) {
@@ -188,7 +191,7 @@ final class RaftAgent implements Stage {
     /** Whether a turn has work right away; a consumer that is full wakes this stage when it has space again. */
     private boolean somethingWaits() {
         boolean clientsWait = (!queues.clients().requests().isEmpty()
-                        || !queues.clients().members().isEmpty()
+                        || !queues.clients().admin().isEmpty()
                         || requests.hasUnfinished())
                 && takesRequests();
         return clientsWait
@@ -282,6 +285,7 @@ final class RaftAgent implements Stage {
         received.sessions().forEach(sessions::restore);
         queues.log().received.compareAndSet(received, null);
         notedIndex = installed.index();
+        userLines.onInstalled(notedIndex);
         snapshots.onInstalled(installed, received.bytes());
     }
 
@@ -290,11 +294,14 @@ final class RaftAgent implements Stage {
         long truncatedFrom = raft.takeTruncation();
         if (truncatedFrom > 0) {
             sessions.onTruncate(truncatedFrom);
+            userLines.onTruncate(truncatedFrom);
             notedIndex = Math.min(notedIndex, truncatedFrom - 1);
         }
         while (notedIndex < raft.log().lastIndex()) {
             notedIndex++;
-            sessions.onAppend(notedIndex, raft.log().entry(notedIndex));
+            Entry entry = raft.log().entry(notedIndex);
+            sessions.onAppend(notedIndex, entry);
+            userLines.onAppend(notedIndex, entry);
         }
     }
 
@@ -308,10 +315,10 @@ final class RaftAgent implements Stage {
         }
     }
 
-    private void takeMemberRequests() {
-        if (!queues.clients().members().isEmpty() && takesRequests()) {
+    private void takeAdminRequests() {
+        if (!queues.clients().admin().isEmpty() && takesRequests()) {
             queues.clients()
-                    .members()
+                    .admin()
                     .drain(
                             call -> replies.add(members.requests().serve(call, this::step)),
                             RaftQueues.MEMBER_CALLS_MAX);

@@ -11,7 +11,6 @@ import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.gateway.ReplicaView;
-import io.tenure.gateway.RequestGate;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.Published;
@@ -21,9 +20,15 @@ import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Recovered;
+import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
+import io.tenure.replica.users.UserLines;
+import io.tenure.replica.users.UserRequests;
+import io.tenure.security.Access;
+import io.tenure.security.AppliedUsers;
+import io.tenure.security.Audit;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Stage;
@@ -52,6 +57,7 @@ public final class Replica {
     private final ClusterView cluster;
     private final RaftAgent raftAgent;
     private final ClientGateway gateway;
+    private final Access access;
 
     /**
      * Recovers the data directory and creates the stages.
@@ -62,6 +68,7 @@ public final class Replica {
         Inbox<Response> responses = new Inbox<>(RaftQueues.RESPONSES_MAX, wakeups.gateway, wakeups.raft);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, wakeups.applier, wakeups.raft);
         storage = new ReplicaStorage(settings, dependencies, wakeups, published, events, batches, responses);
+        access = new Access(new AppliedUsers(() -> storage.store.cluster().users()), Audit.NONE);
         RecoveredState recovery = storage.journal.recovery();
         identity = new NodeIdentity(
                 settings.clusterId(),
@@ -110,13 +117,7 @@ public final class Replica {
                 raft,
                 new RaftAgent.State(storage.store, storage.sessions, storage.schedule, published),
                 new RaftAgent.Members(
-                        new MemberRequests(
-                                settings.nodeId(),
-                                raft,
-                                store(),
-                                storage.sessions,
-                                storage.formats,
-                                dependencies.random()),
+                        newAdminRequests(settings, dependencies, raft),
                         new MemberPublisher(settings.self().asVoter(), published, queues.sender(), wakeups.log),
                         new LeaderPlacement(settings, published.placement)),
                 new TransactionRules(
@@ -127,6 +128,16 @@ public final class Replica {
                 clock,
                 queues,
                 storage.dump);
+    }
+
+    private AdminRequests newAdminRequests(Settings settings, Dependencies dependencies, Raft raft) {
+        FormatUpgrade upgrade = new FormatUpgrade(settings.nodeId(), raft, store(), storage.sessions, storage.formats);
+        UserLines lines =
+                new UserLines(store(), access::users, published, raft.log().lastIndex());
+        return new AdminRequests(
+                raft,
+                new MemberRequests(raft, upgrade, dependencies.random()),
+                new UserRequests(raft, lines, upgrade, dependencies.clock(), true));
     }
 
     private ClientGateway newGateway(Settings settings, Clock clock, ClientQueues queues, PeerSender sender) {
@@ -142,7 +153,7 @@ public final class Replica {
                         limits.outstandingRequestsMax(),
                         limits.outstandingPerConnectionMax(),
                         limits.requestWindow()),
-                RequestGate.OPEN,
+                access,
                 storage.dump);
     }
 

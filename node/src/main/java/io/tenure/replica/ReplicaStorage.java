@@ -11,6 +11,7 @@ import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
 import io.tenure.model.BackupRead;
+import io.tenure.model.ClusterState;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
 import io.tenure.model.Published;
@@ -77,6 +78,10 @@ final class ReplicaStorage {
     final LogQueues queues;
     final SnapshotSchedule schedule;
     final DumpWriter dump;
+
+    /** Only the applier's thread uses it. */
+    private ClusterState lastAppliedCluster = ClusterState.NONE;
+
     final Applier applier;
     final LogAgent log;
     final SnapshotStage snapshots;
@@ -150,9 +155,15 @@ final class ReplicaStorage {
         wakeups.log.wake();
     }
 
+    @SuppressWarnings("ReferenceEquality") // This runs for each batch, and an equal state does no harm.
     private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
         history.onApplied(firstIndex, entries);
         dump.applied(firstIndex, entries, leader);
+        ClusterState cluster = store.cluster();
+        if (cluster != lastAppliedCluster) {
+            lastAppliedCluster = cluster;
+            wakeups.gateway.wake(); // It closes the connections of removed users.
+        }
     }
 
     /** Disk space for the rest of the next snapshot, and for deletions until that snapshot has freed the log. Any thread. */

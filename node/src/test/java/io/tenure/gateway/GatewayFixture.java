@@ -22,6 +22,11 @@ import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.security.RecordedAudit;
+import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
 import io.tenure.stage.Wakeable;
 import io.tenure.storage.entry.KeyValue;
@@ -40,7 +45,7 @@ import org.agrona.DirectBuffer;
 
 /** Node 1 of three around a gateway: everything but the gateway is in the test's hands. */
 public final class GatewayFixture {
-    public static final Caller CALLER = new Caller(Caller.Port.CLIENT, "127.0.0.1:1");
+    public static final Caller CALLER = new Caller(Caller.Port.CLIENT, "127.0.0.1:1", Identity.UNSECURED);
 
     static final ClusterView CLUSTER = new ClusterView(
             "test",
@@ -51,7 +56,7 @@ public final class GatewayFixture {
                     2, new HostPort("node2", 7202))));
 
     public final Map<String, String> map = new HashMap<>();
-    private final Published published = new Published();
+    final Published published = new Published();
     public final AtomicReference<Lease> lease = published.lease;
     final AtomicReference<Freshness> freshness = published.freshness;
     public final AtomicReference<NodeStatus> status = published.status;
@@ -63,7 +68,9 @@ public final class GatewayFixture {
     public long nowNanos = 1_000_000_000;
     final List<Input.Transfer> transfers = new ArrayList<>();
     final PlacementState board = published.placement;
-    public volatile RequestGate gate = RequestGate.OPEN;
+    public volatile Users users = Users.NONE;
+    public final RecordedAudit audit = new RecordedAudit();
+    final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
     public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
     int coreWakeups;
     public long lastTicket;
@@ -125,10 +132,10 @@ public final class GatewayFixture {
                         new HistoryFeed(2 << 20, () -> {}, () -> {}),
                         new Inbox<>(2, () -> {}),
                         backups,
-                        new Inbox<>(2, () -> {})),
+                        adminCalls),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of("answers", () -> 42)),
                 limits,
-                (caller, keys) -> gate.refusal(caller, keys),
+                new Access(() -> users, audit),
                 (operation, key, value) -> received.add(operation + " " + key + (value == null ? "" : " " + value)));
     }
 
@@ -191,9 +198,9 @@ public final class GatewayFixture {
                     }
 
                     @Override
-                    public void onOpenSession(long ticket) {
+                    public void onOpenSession(long ticket, int owner) {
                         took(ticket);
-                        taken.add("OPEN");
+                        taken.add(owner == 0 ? "OPEN" : "OPEN for user " + owner);
                     }
                 },
                 Integer.MAX_VALUE);

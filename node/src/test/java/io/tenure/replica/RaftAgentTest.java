@@ -38,9 +38,14 @@ import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
 import io.tenure.replica.dump.NodeListener;
+import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.placement.LeaderPlacement;
+import io.tenure.replica.users.UserLines;
+import io.tenure.replica.users.UserRequests;
+import io.tenure.security.SessionIds;
+import io.tenure.security.Users;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyValue;
@@ -118,7 +123,7 @@ final class RaftAgentTest {
     @Test
     void aSessionIsOpenedInTheTurnThatAllowsItThoughTheApplierHasNoRoom() {
         lead();
-        clients.offerOpenSession(77);
+        clients.offerOpenSession(77, SessionIds.NO_USER);
         agent.doWork();
         ApplyBatch nothing = new ApplyBatch(0, 0, false, 1, null, List.of(), null, List.of(), List.of(), List.of());
         while (applier.hasRoom()) {
@@ -180,7 +185,14 @@ final class RaftAgentTest {
             }
         };
         ClientRequests requests = new ClientRequests(
-                agent.raft(), new SessionTable(16, 16), store, rules(), clock::get, step, answer -> {});
+                agent.raft(),
+                new SessionTable(16, 16),
+                store,
+                userLines(new Published()),
+                rules(),
+                clock::get,
+                step,
+                answer -> {});
         Runnable turn = () -> {
             requests.take(clock.addAndGet(10_000_000), clients, 1);
             agent.raft().finishTurn();
@@ -357,8 +369,12 @@ final class RaftAgentTest {
         SnapshotSchedule snapshots = new SnapshotSchedule(1 << 30, 0, EntryId.NONE, 0, 0);
         SessionTable sessions = new SessionTable(16, 16);
         Published published = new Published();
+        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, sessions, rules().formats());
         RaftAgent.Members members = new RaftAgent.Members(
-                new MemberRequests(0, raft, store, sessions, rules().formats(), new SplittableRandom(1)),
+                new AdminRequests(
+                        raft,
+                        new MemberRequests(raft, upgrade, new SplittableRandom(1)),
+                        new UserRequests(raft, userLines(published), upgrade, clock::get, true)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState()));
         return new RaftAgent(
@@ -369,6 +385,10 @@ final class RaftAgentTest {
                 clock::get,
                 queues,
                 new Silent());
+    }
+
+    private UserLines userLines(Published published) {
+        return new UserLines(store, () -> Users.NONE, published, 0);
     }
 
     private static TransactionRules rules() {

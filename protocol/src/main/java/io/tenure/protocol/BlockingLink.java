@@ -6,6 +6,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -31,8 +32,13 @@ public final class BlockingLink implements AutoCloseable {
 
     /** Creates a link that waits at most {@code timeout} for the handshake and for each response. */
     public BlockingLink(Duration timeout) {
+        this(timeout, Dialer.PLAINTEXT);
+    }
+
+    /** The same, with TLS and a token if {@code dialer} has them. */
+    public BlockingLink(Duration timeout, Dialer dialer) {
         this.timeout = timeout;
-        link = new ClientLink(0, new Events(), new Channels(loop, Transport.NIO), (int)
+        link = new ClientLink(0, new Events(), new Channels(loop, Transport.NIO, dialer), (int)
                 Math.min(Integer.MAX_VALUE, timeout.toMillis()));
     }
 

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
+import io.tenure.protocol.tls.Dialer;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
 
@@ -15,9 +17,14 @@ import java.util.function.Consumer;
  * Creates every TCP channel of a node and of the SDK, so that all of them get the same options. Each method takes the code that sets
  * up the pipeline of a new connection.
  */
-public record Channels(EventLoop loop, Transport transport) {
+public record Channels(EventLoop loop, Transport transport, Dialer dialer) {
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark ACCEPTED_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    /** Connects without TLS. */
+    public Channels(EventLoop loop, Transport transport) {
+        this(loop, transport, Dialer.PLAINTEXT);
+    }
 
     /** Starts to connect. */
     public ChannelFuture connect(SocketAddress address, int timeoutMillis, Consumer<SocketChannel> setUp) {
@@ -27,7 +34,10 @@ public record Channels(EventLoop loop, Transport transport) {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
-                .handler(initializer(setUp))
+                .handler(initializer(channel -> {
+                    dialer.secure(channel, (InetSocketAddress) address);
+                    setUp.accept(channel);
+                }))
                 .connect(address);
     }
 

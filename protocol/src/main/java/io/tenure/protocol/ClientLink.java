@@ -76,9 +76,10 @@ public final class ClientLink implements Link {
             return;
         }
         ChannelFuture opening = channels.connect(untried.remove(), connectMillisMax, opened -> {
+            Hello hello = HELLO.toBuilder().setToken(channels.dialer().token()).build();
             FrameDecoder decoder = ConnectHandshake.newDecoder();
             ConnectHandshake handshake =
-                    new ConnectHandshake(decoder, HELLO, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null);
+                    new ConnectHandshake(decoder, hello, ClientReply.parser(), REPLY_BYTES_MAX, reply -> null);
             opened.pipeline().addLast(decoder, ENCODER, handshake, new Events());
         });
         candidates.add(opening.channel());

@@ -2,7 +2,6 @@ package io.tenure.bench.jmh;
 
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.ClusterView;
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.gateway.ClientQueues;
@@ -10,7 +9,6 @@ import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.gateway.LeaseRead;
 import io.tenure.gateway.ReplicaView;
-import io.tenure.gateway.RequestGate;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.HistoryFeed;
@@ -25,6 +23,9 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.stage.Inbox;
 import io.tenure.storage.entry.KeyHash;
 import io.tenure.storage.entry.KeyValue;
@@ -111,9 +112,9 @@ public class LeaseReadBenchmark extends Forked {
                         new Inbox<>(2, () -> {})),
                 new ReplicaView(store, published, 0.01, () -> "", Map.of()),
                 new GatewayLimits(Limits.KEY_BYTES_MAX, 1 << 20, REQUESTS_MAX, REQUESTS_MAX, WINDOW),
-                RequestGate.OPEN,
+                Access.WITHOUT_USERS,
                 (operation, key, value) -> {});
-        client = gateway.connect(new Caller(Caller.Port.CLIENT, "benchmark"), answer);
+        client = gateway.connect(new Caller(Caller.Port.CLIENT, "benchmark", Identity.UNSECURED), answer);
         keyBytes =
                 keys.stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
         requests = keys.stream()

@@ -157,7 +157,7 @@ public class RingHopBenchmark extends Forked {
         }
 
         @Override
-        public void onOpenSession(long ticket) {
+        public void onOpenSession(long ticket, int owner) {
             throw new IllegalStateException("nobody opens a session");
         }
     }

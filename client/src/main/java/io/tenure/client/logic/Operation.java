@@ -3,6 +3,7 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
@@ -77,6 +78,9 @@ final class Operation {
 
     /** Whether it is a probe that only fetches the member list, and does not count as a measurement. */
     boolean isRefresh;
+
+    /** The Redis or HTTP client that a node sends it for, or null. */
+    ForwardedCaller forwardedFor;
 
     State state = State.READY;
     /** Null until numbered. */

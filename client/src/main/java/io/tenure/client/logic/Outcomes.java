@@ -25,6 +25,9 @@ final class Outcomes {
 
     static ClientRequest request(Operation operation, long requestId) {
         ClientRequest.Builder request = ClientRequest.newBuilder().setId(requestId);
+        if (operation.forwardedFor != null) {
+            request.setCaller(operation.forwardedFor);
+        }
         WriteId name = operation.writeId;
         request = switch (operation.kind) {
             case SET ->
@@ -67,7 +70,7 @@ final class Outcomes {
                                         .setTarget(operation.target)
                                         .build());
             case MEMBERS -> request.setMembers(operation.members);
-            case BACKUP, OPERATION_NOT_SET ->
+            case BACKUP, USERS, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
         return request.build();
@@ -174,7 +177,8 @@ final class Outcomes {
         int bytes = operation.transaction == null
                 ? GetManyRequest.newBuilder().addAllKeys(operation.keys).build().getSerializedSize()
                 : operation.transaction.getSerializedSize();
-        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX;
+        int callerBytes = operation.forwardedFor == null ? 0 : operation.forwardedFor.getSerializedSize();
+        int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX - callerBytes;
         return wrong == null && bytes > bytesMax
                 ? "request of " + bytes + " bytes in total: the limit is " + bytesMax
                 : wrong;

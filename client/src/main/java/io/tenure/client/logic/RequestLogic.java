@@ -6,6 +6,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
@@ -41,6 +42,7 @@ public final class RequestLogic {
     /** Largest index that an answer to a read or a write told of. */
     private long seenIndex;
 
+    private ForwardedCaller forwardedFor;
     private long turnNanos;
     private boolean isTurnDue;
 
@@ -200,7 +202,13 @@ public final class RequestLogic {
         seenIndex = Math.max(seenIndex, index);
     }
 
+    /** For a node's forwarder: the operations on keys that start from now on are sent for this caller, or for none if it is null. */
+    public void forwardFor(ForwardedCaller caller) {
+        forwardedFor = caller;
+    }
+
     private long submit(long now, Operation operation) {
+        operation.forwardedFor = forwardedFor;
         if (admit(operation)) {
             if (operation.isRenamable()) {
                 delivery.submitUnnumbered(operation);

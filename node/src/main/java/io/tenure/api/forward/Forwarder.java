@@ -5,17 +5,23 @@ import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientGateway;
-import io.tenure.gateway.RequestGate;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.security.Caller;
+import io.tenure.security.ForwardedCallers;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
+import io.tenure.security.Refusal;
 import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeable;
 import io.tenure.transport.Network;
@@ -59,6 +65,7 @@ public final class Forwarder implements Stage {
     private final HelloReply ownHello;
     private final RequestLogic logic;
     private final long startNanos;
+    private final boolean dialsTls;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
     private final RequestDriver driver;
     /** The client addresses that the logic was last given. The cluster view returns a new map after each change. */
@@ -74,6 +81,7 @@ public final class Forwarder implements Stage {
         this.gateway = gateway;
         this.wakeup = wakeup;
         admission = new Admission(network.memory().bytesMax() / 2);
+        dialsTls = network.channels().dialer() != Dialer.PLAINTEXT;
         startNanos = network.clock().nanoTime();
         ownHello = HelloReply.newBuilder()
                 .setAccepted(true)
@@ -98,17 +106,22 @@ public final class Forwarder implements Stage {
         return new Proxy(caller);
     }
 
-    /** Each request passes this node's gate with its original caller, before it is sent to the node that serves it. */
+    /** Each request passes this node's gate with its original caller, and the node that serves it checks that caller again. */
     public final class Proxy {
         private final Caller caller;
 
+        /** Null while this node connects without TLS, because the field is only accepted with a node certificate. */
+        private final ForwardedCaller forwarded;
+
         private Proxy(Caller caller) {
             this.caller = caller;
+            forwarded = dialsTls ? ForwardedCallers.encode(caller) : null;
         }
 
         /** A plain SET of UTF-8, which works in format 1. It succeeds with {@link Result.Written}. */
         public CompletableFuture<Result> set(ByteString key, ByteString value, int timeoutMillis) {
             return submit(
+                    "SET",
                     visitor -> visitor.writes(key),
                     key.size() + value.size(),
                     timeoutMillis,
@@ -119,7 +132,8 @@ public final class Forwarder implements Stage {
         public CompletableFuture<Result> transact(TransactionRequest transaction, int timeoutMillis) {
             long bytes = transaction.getSerializedSize() + (long) KEY_BYTES * transaction.getStepsCount();
             return submit(
-                    visitor -> visitor.visit(transaction),
+                    "TRANSACTION",
+                    Needs.of(transaction),
                     bytes,
                     timeoutMillis,
                     (now, deadline) -> logic.transact(now, transaction, null, deadline, null));
@@ -129,7 +143,8 @@ public final class Forwarder implements Stage {
         public CompletableFuture<Result> read(List<ByteString> keys, int timeoutMillis) {
             long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum();
             return submit(
-                    visitor -> keys.forEach(visitor::reads),
+                    "GET",
+                    Needs.toRead(keys),
                     bytes,
                     timeoutMillis,
                     (now, deadline) -> logic.getMany(now, keys, ReadMode.FOLLOWER, deadline));
@@ -138,7 +153,8 @@ public final class Forwarder implements Stage {
         /** A scan, or the next changes of a watch. It succeeds with {@link Result.Spanned}. */
         public CompletableFuture<Result> readSpan(ClientRequest request, int timeoutMillis) {
             return submit(
-                    visitor -> visitor.visit(request),
+                    request.getOperationCase().name(),
+                    Needs.of(request),
                     request.getSerializedSize(),
                     timeoutMillis,
                     (now, deadline) -> logic.readSpan(now, request, deadline));
@@ -152,20 +168,22 @@ public final class Forwarder implements Stage {
                         Result.Failure.NOT_DONE, Outcome.OUTCOME_UNSPECIFIED, "node " + member + " is not a member");
             }
             return submit(
-                    visitor -> {},
+                    "STATUS",
+                    Needs.of(Privilege.IDENTITY),
                     0,
                     timeoutMillis,
                     (now, deadline) -> logic.status(now, address.toString(), deadline));
         }
 
-        private CompletableFuture<Result> submit(RequestGate.Keys keys, long bytes, int timeoutMillis, Start start) {
-            String refusal = gateway.admit(caller, keys);
+        private CompletableFuture<Result> submit(
+                String action, Needs needs, long bytes, int timeoutMillis, Start start) {
+            Refusal refusal = gateway.admit(caller, action, needs);
             if (refusal != null) {
-                return refused(Result.Failure.INVALID, Outcome.INVALID, refusal);
+                return refused(Result.Failure.INVALID, Outcome.DENIED, refusal.reason());
             }
             Pending request = new Pending(new CompletableFuture<>(), REQUEST_BYTES + bytes);
             long deadline = now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            if (!admission.offer(request.bytes(), () -> start(request, start, deadline))) {
+            if (!admission.offer(request.bytes(), () -> start(request, forwarded, start, deadline))) {
                 return refused(
                         Result.Failure.NOT_DONE,
                         Outcome.BUSY,
@@ -199,8 +217,9 @@ public final class Forwarder implements Stage {
         logic.useMembers(now(), addresses);
     }
 
-    private void start(Pending request, Start start, long deadline) {
+    private void start(Pending request, ForwardedCaller caller, Start start, long deadline) {
         followMembers();
+        logic.forwardFor(caller);
         pending.put(start.start(now(), deadline), request);
         wakeup.wake();
     }
@@ -276,7 +295,9 @@ public final class Forwarder implements Stage {
                 return null;
             }
             driver.connected(connection, ownHello);
-            return new GatewayLink(gateway, new Caller(Caller.Port.FORWARDER, address.toString()), reply -> {
+            Caller self = new Caller(
+                    Caller.Port.FORWARDER, address.toString(), dialsTls ? Identity.NODE : Identity.UNSECURED);
+            return new GatewayLink(gateway, self, reply -> {
                 logic.reply(now(), connection, reply);
                 wakeup.wake();
             });

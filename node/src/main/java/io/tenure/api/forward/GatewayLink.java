@@ -1,10 +1,10 @@
 package io.tenure.api.forward;
 
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.security.Caller;
 import java.util.function.Consumer;
 
 /**

@@ -17,7 +17,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.tenure.gateway.Caller;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
                         network,
                         port.quotas(),
                         memory,
-                        new Caller(Caller.Port.HTTP, String.valueOf(channel.remoteAddress()))),
+                        new Caller(Caller.Port.HTTP, String.valueOf(channel.remoteAddress()), Identity.UNSECURED)),
                 new ResponseWriter(channel, memory));
         channel.closeFuture().addListener(closed -> {
             discardInput();

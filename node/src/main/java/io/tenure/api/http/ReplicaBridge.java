@@ -3,7 +3,6 @@ package io.tenure.api.http;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.forward.GatewayLink;
 import io.tenure.client.logic.Result;
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -11,6 +10,8 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.transport.Network;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,8 @@ public final class ReplicaBridge {
     private CompletableFuture<ClientReply> askHere(ClientRequest.Builder request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         network.loop().execute(() -> {
-            GatewayLink link = new GatewayLink(gateway, new Caller(Caller.Port.HTTP, "health check"), reply::complete);
+            GatewayLink link = new GatewayLink(
+                    gateway, new Caller(Caller.Port.HTTP, "health check", Identity.ROOT), reply::complete);
             link.send(request.build());
             link.flush();
         });

@@ -9,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.tenure.cluster.NodeIdentity;
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.ClientConnection;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.model.Response;
@@ -21,11 +20,19 @@ import io.tenure.protocol.FrameGroup;
 import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
+import io.tenure.security.Refusal;
+import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Listener;
@@ -93,7 +100,7 @@ public final class ClientServer {
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                ClientServer.this::validate,
+                                inbound::greet,
                                 REQUESTS,
                                 Limits.clientFrameBytesMax(limits.valueBytesMax()),
                                 limits.handshakeMillisMax()),
@@ -126,6 +133,14 @@ public final class ClientServer {
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
     }
 
+    private static HelloReply denied(String reason) {
+        return HelloReply.newBuilder()
+                .setProtocolVersion(ProtocolVersion.CURRENT)
+                .setDenied(true)
+                .setReason(reason)
+                .build();
+    }
+
     /** One connection of a client. */
     private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
         private final FrameDecoder decoder;
@@ -133,6 +148,8 @@ public final class ClientServer {
         private final Runnable turn = this::turn;
         private ChannelHandlerContext context;
         private FrameGroup replies;
+        private Caller caller;
+        private Access.Registration login;
         private ClientGateway.Client client;
         private boolean pausedByGateway;
         private boolean waitsForTurn;
@@ -141,6 +158,34 @@ public final class ClientServer {
 
         Inbound(FrameDecoder decoder) {
             this.decoder = decoder;
+        }
+
+        /** A client that has not authenticated learns nothing about this node. */
+        HelloReply greet(Hello hello) {
+            caller = new Caller(
+                    Caller.Port.CLIENT,
+                    String.valueOf(remoteAddress()),
+                    ChannelSecurity.of(context.channel()).identity());
+            if (!hello.getToken().isEmpty()) {
+                Identity proved = gateway.access().authenticate(caller, null, hello.getToken());
+                if (proved == null) {
+                    return denied(
+                            caller.identity().usesTls()
+                                    ? "the token is unknown, or has been removed"
+                                    : "a token may only be sent over TLS");
+                }
+                caller = caller.as(proved);
+            }
+            Refusal refusal = gateway.admit(caller, "login", Needs.of(Privilege.IDENTITY));
+            return refusal == null ? validate(hello) : denied(refusal.reason());
+        }
+
+        /** In a task of its own, so that the responses that are already waiting leave first. */
+        private void closeRevoked() {
+            context.executor().execute(() -> {
+                flush();
+                closeChannel();
+            });
         }
 
         @Override
@@ -160,6 +205,7 @@ public final class ClientServer {
             connections--;
             if (client != null) {
                 gateway.disconnect(client);
+                login.cancel();
             }
             replies.close();
         }
@@ -169,7 +215,9 @@ public final class ClientServer {
             if (event instanceof HandshakeEvent.Accepted) {
                 decoder.readWrites();
                 decoder.announceGets(gateway.readPrefetch());
-                client = gateway.connect(new Caller(Caller.Port.CLIENT, String.valueOf(remoteAddress())), this);
+                client = gateway.connect(caller, this);
+                ChannelSecurity.of(ctx.channel()).onAuthenticated();
+                login = gateway.access().onRevoked(caller.identity(), this::closeRevoked);
             } else if (event instanceof HandshakeEvent.Refused refused) {
                 log.warn("refused a client from {}: {}", remoteAddress(), refused.reason());
             }

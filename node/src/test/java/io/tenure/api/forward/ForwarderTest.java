@@ -8,10 +8,8 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.config.Settings;
-import io.tenure.gateway.Caller;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
-import io.tenure.gateway.RequestGateTest;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.KeySpan;
@@ -21,6 +19,10 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.Outcome;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.security.TestUsers;
+import io.tenure.security.Users;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.ClientMemory;
@@ -53,6 +55,7 @@ final class ForwarderTest {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final NettyStageRunner runner = network.newRunner(failures::add);
     private List<Integer> ports;
+    private Forwarder stage;
     private Forwarder.Proxy forwarder;
     private volatile MemberView members;
 
@@ -61,9 +64,9 @@ final class ForwarderTest {
         ports = FreePorts.find(3);
         setMembers(Map.of(0, address(0), 1, address(1)));
         ClusterView cluster = new ClusterView("test", 1, () -> members);
-        Forwarder stage = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
+        stage = new Forwarder(network, cluster, local.gateway, 1 << 20, runner);
         runner.start(stage);
-        forwarder = stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2"));
+        forwarder = stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2", Identity.UNSECURED));
     }
 
     @AfterEach
@@ -158,28 +161,31 @@ final class ForwarderTest {
 
     @Test
     void eachRequestPassesTheGateWithItsOriginalCallerBeforeItLeaves() throws Exception {
-        local.gate = RequestGateTest::describe;
+        local.users = TestUsers.ALL;
+        forwarder =
+                stage.onBehalfOf(new Caller(Caller.Port.REDIS, "127.0.0.1:2", TestUsers.identityOf(TestUsers.READER)));
         TransactionRequest delete = TransactionRequest.newBuilder()
                 .addSteps(KeyStep.newBuilder().setKind(StepKind.DELETE).setKey(KEY))
                 .build();
         ClientRequest scan = ClientRequest.newBuilder()
                 .setScan(ScanRequest.newBuilder().setSpan(KeySpan.newBuilder().setStart(KEY)))
                 .build();
-        assertRefused(" writes key", () -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
-        assertRefused(" writes key", () -> forwarder.transact(delete, PATIENCE_MILLIS));
-        assertRefused(" reads key", () -> forwarder.read(List.of(KEY), PATIENCE_MILLIS));
-        assertRefused(" reads from key", () -> forwarder.readSpan(scan, PATIENCE_MILLIS));
-        assertRefused("", () -> forwarder.status(0, PATIENCE_MILLIS));
+        assertRefused("may not write the key \"key\"", () -> forwarder.set(KEY, KEY, PATIENCE_MILLIS));
+        assertRefused("may not write the key \"key\"", () -> forwarder.transact(delete, PATIENCE_MILLIS));
+        assertRefused("may not read the key \"key\"", () -> forwarder.read(List.of(KEY), PATIENCE_MILLIS));
+        assertRefused("may not read all keys from \"key\"", () -> forwarder.readSpan(scan, PATIENCE_MILLIS));
+        local.users = Users.NONE;
+        assertRefused("has been removed", () -> forwarder.status(0, PATIENCE_MILLIS));
     }
 
     private void setMembers(Map<Integer, HostPort> clientAddresses) {
         members = new ClusterView("test", 1, new TreeMap<>(clientAddresses)).members();
     }
 
-    private void assertRefused(String keys, Supplier<CompletableFuture<Result>> request) throws Exception {
-        assertThat(failure(submit(request)))
-                .extracting(Result.Failed::failure, Result.Failed::reason)
-                .containsExactly(Result.Failure.INVALID, "REDIS 127.0.0.1:2" + keys);
+    private void assertRefused(String reason, Supplier<CompletableFuture<Result>> request) throws Exception {
+        Result.Failed failed = failure(submit(request));
+        assertThat(failed.refusal()).isEqualTo(io.tenure.protocol.proto.Outcome.DENIED);
+        assertThat(failed.reason()).contains(reason);
     }
 
     private void awaitRequest(String prefix) throws Exception {

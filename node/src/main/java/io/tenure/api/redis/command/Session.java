@@ -2,10 +2,11 @@ package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
-import io.tenure.gateway.Caller;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
 import io.tenure.transport.ClientTurns;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,7 @@ public final class Session {
     public Session(PortState port, long id, String remoteAddress) {
         this.port = port;
         this.id = id;
-        caller = new Caller(Caller.Port.REDIS, remoteAddress);
+        caller = new Caller(Caller.Port.REDIS, remoteAddress, Identity.UNSECURED);
         state = new ClientState(port.scripts());
     }
 

@@ -1,0 +1,32 @@
+package io.tenure.replica;
+
+import io.tenure.gateway.AdminCall;
+import io.tenure.model.Reply;
+import io.tenure.model.Response;
+import io.tenure.raft.Input;
+import io.tenure.raft.Outcome;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.replica.members.MemberRequests;
+import io.tenure.replica.users.UserRequests;
+import java.util.function.Consumer;
+
+/** Serves the requests about members and users at the leader. Confined to the Raft agent's thread. */
+record AdminRequests(Raft raft, MemberRequests members, UserRequests users) {
+    /** Returns the response; {@code step} passes an input to the core. */
+    Response serve(AdminCall call, Consumer<Input> step) {
+        if (raft.role() != Role.LEADER) {
+            return refuse(call, Outcome.NOT_LEADER);
+        }
+        if (!users.lines().isCurrent(call.usersVersion())) {
+            return refuse(call, Outcome.BUSY);
+        }
+        return call.request().hasMembers()
+                ? members.serve(call.ticket(), call.request().getMembers(), step)
+                : users.serve(call.ticket(), call.request().getUsers(), step);
+    }
+
+    private Response refuse(AdminCall call, Outcome outcome) {
+        return new Reply(call.ticket(), outcome, raft.currentTerm(), raft.leader(), 0, 0, null);
+    }
+}

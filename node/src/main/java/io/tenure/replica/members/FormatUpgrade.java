@@ -1,0 +1,81 @@
+package io.tenure.replica.members;
+
+import io.tenure.cluster.MemberFormats;
+import io.tenure.kv.store.SessionTable;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.raft.Configuration;
+import io.tenure.raft.Input;
+import io.tenure.raft.MemberHealth;
+import io.tenure.raft.Obstacle;
+import io.tenure.raft.Raft;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.LineEncoder;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The upgrade to format 3, which the first change of members or users needs. Confined to the Raft agent's thread. */
+public final class FormatUpgrade {
+    private final int self;
+    private final Raft raft;
+    private final StateMachine store;
+    private final SessionTable sessions;
+    private final MemberFormats formats;
+
+    /** The term in which this node has appended {@code FORMAT 3}. */
+    private long upgradeTerm = -1;
+
+    public FormatUpgrade(int self, Raft raft, StateMachine store, SessionTable sessions, MemberFormats formats) {
+        this.self = self;
+        this.raft = raft;
+        this.store = store;
+        this.sessions = sessions;
+        this.formats = formats;
+    }
+
+    /** Only then does the store know all format upgrades of earlier terms. */
+    public boolean hasAppliedOwnEntry() {
+        long applied = store.appliedIndex();
+        return applied >= raft.log().base().index() && raft.log().term(applied) == raft.currentTerm();
+    }
+
+    public boolean isNeeded() {
+        return store.format() < Format.THIRD;
+    }
+
+    /** The members that did not allow the upgrade when they last connected. */
+    public List<Integer> membersBehind() {
+        return raft.configuration().idsOf(member -> !allowsUpgrade(member.id()));
+    }
+
+    /** Whether this node and a majority allow the upgrade. */
+    boolean isAllowedByQuorum() {
+        return allowsUpgrade(self) && raft.configuration().isQuorum(this::allowsUpgrade);
+    }
+
+    private boolean allowsUpgrade(int member) {
+        return (member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST)) >= Format.THIRD;
+    }
+
+    /** An older node responds, but is sent nothing after the upgrade. If the commit needed it, all writes would wait. */
+    Obstacle obstacle() {
+        Configuration current = raft.configuration();
+        return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
+                ? null
+                : new Obstacle(Obstacle.Kind.NO_QUORUM, current.idsOf(member -> isSilent(member.id())));
+    }
+
+    private boolean isSilent(int member) {
+        return member != self && raft.healthOf(member).promiseLeftNanos() == MemberHealth.NONE;
+    }
+
+    /** Appends the entries of the upgrade, once in each term. */
+    public void begin(Consumer<Input> step) {
+        if (!sessions.hasSwitch()) {
+            step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
+        }
+        if (upgradeTerm != raft.currentTerm()) {
+            upgradeTerm = raft.currentTerm();
+            step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.THIRD, raft.currentTerm())));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.tenure.replica.users;
+
+import io.tenure.model.Response;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.protocol.proto.UsersReply;
+import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Raft;
+import io.tenure.raft.lease.Lease;
+import io.tenure.replica.members.FormatUpgrade;
+import io.tenure.security.User;
+import io.tenure.security.UserRules;
+import io.tenure.security.UserText;
+import io.tenure.security.Users;
+import io.tenure.stage.Clock;
+import io.tenure.storage.entry.Format;
+import io.tenure.storage.entry.LineEncoder;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Serves the requests that list and change users. Each is answered at once and the client repeats it, so no state is kept for a change.
+ * A {@code USER} line bypasses the checks for disk space and memory, so that a full disk blocks no revocation. Confined to the Raft
+ * agent's thread.
+ */
+public final class UserRequests {
+    private final Raft raft;
+    private final UserLines lines;
+    private final FormatUpgrade upgrade;
+    private final Clock clock;
+    private final boolean dialsTls;
+
+    /** Without {@code dialsTls}, token hashes would be replicated in plaintext, so all requests are refused. */
+    public UserRequests(Raft raft, UserLines lines, FormatUpgrade upgrade, Clock clock, boolean dialsTls) {
+        this.raft = raft;
+        this.lines = lines;
+        this.upgrade = upgrade;
+        this.clock = clock;
+        this.dialsTls = dialsTls;
+    }
+
+    public UserLines lines() {
+        return lines;
+    }
+
+    /** Returns the leader's response; {@code step} passes an input to the core. */
+    public Response serve(long ticket, UsersRequest request, Consumer<Input> step) {
+        if (!dialsTls) {
+            return new Response.Invalid(
+                    ticket,
+                    "the leader does not use TLS to reach the other nodes yet; restart all nodes with security.stage: connect first");
+        }
+        if (!upgrade.hasAppliedOwnEntry() || !holdsLease()) {
+            return waiting(ticket, "the leader is waiting for a majority to confirm it");
+        }
+        if (!lines.areAllApplied()) {
+            return waiting(ticket, "a change of users is being committed");
+        }
+        Users users = lines.applied();
+        User next = request.getBasedOn() == users.version() ? changed(request, users) : null;
+        return next == null ? settled(ticket, request.getName(), users) : append(ticket, next, users, step);
+    }
+
+    /** A leader that was replaced must not report that a user is gone, or has some rights. */
+    private boolean holdsLease() {
+        Lease lease = raft.lease();
+        return lease != null && clock.nanoTime() - lease.endNanos() < 0;
+    }
+
+    /** Returns the user's next line, or null if the request changes nothing. */
+    private static User changed(UsersRequest request, Users users) {
+        User current = users.named(request.getName());
+        UserRecord record =
+                request.getPut().toBuilder().setName(request.getName()).build();
+        long version = users.version() + 1;
+        if (request.hasPut() && current == null) {
+            return new User(users.lastNumber() + 1, version, record, false);
+        }
+        boolean changes =
+                current != null && (request.hasRemove() || (request.hasPut() && !record.equals(current.record())));
+        return changes ? new User(current.number(), version, record, request.hasRemove()) : null;
+    }
+
+    private Response append(long ticket, User next, Users users, Consumer<Input> step) {
+        String wrong = UserRules.wrongWith(next.record(), users);
+        if (wrong != null) {
+            return new Response.Invalid(ticket, wrong);
+        }
+        if (!upgrade.isNeeded()) {
+            step.accept(new Input.Administer(LineEncoder.user(UserText.of(next), raft.currentTerm())));
+            return waiting(ticket, "the change is being committed");
+        }
+        List<Integer> behind = upgrade.membersBehind();
+        if (!behind.isEmpty()) {
+            return new Response.Invalid(
+                    ticket,
+                    "users need storage format " + Format.THIRD + ", which the nodes " + behind
+                            + " did not allow when last connected. Upgrade them to this release and start them without formatMax");
+        }
+        upgrade.begin(step);
+        return waiting(ticket, "the storage format is being upgraded to " + Format.THIRD);
+    }
+
+    private Response settled(long ticket, String name, Users users) {
+        Stream<User> listed = name.isEmpty() ? users.all().stream() : Stream.ofNullable(users.named(name));
+        return respond(
+                ticket,
+                UsersReply.newBuilder()
+                        .setSettled(true)
+                        .setVersion(users.version())
+                        .setIndex(lines.appliedIndex())
+                        .addAllUsers(listed.map(User::record).toList()));
+    }
+
+    private Response waiting(long ticket, String waitingFor) {
+        return respond(ticket, UsersReply.newBuilder().setWaitingFor(waitingFor));
+    }
+
+    private Response respond(long ticket, UsersReply.Builder reply) {
+        return new Response.Administered(
+                ticket,
+                raft.currentTerm(),
+                ClientReply.newBuilder().setUsers(reply).build().toByteArray());
+    }
+}

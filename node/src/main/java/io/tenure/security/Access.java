@@ -1,0 +1,110 @@
+package io.tenure.security;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.tls.Tokens;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Decides what a caller may do, for every request on every port. Any thread may call it. */
+public final class Access {
+    /** For a node that is starting or repairing its files. Only the root, monitor and node certificates work then. */
+    public static final Access WITHOUT_USERS = new Access(() -> Users.NONE, Audit.NONE);
+
+    /** Ends a registration. */
+    public interface Registration {
+        void cancel();
+    }
+
+    private final Supplier<Users> users;
+    private final Audit audit;
+    private final Set<Login> logins = ConcurrentHashMap.newKeySet();
+
+    public Access(Supplier<Users> users, Audit audit) {
+        this.users = users;
+        this.audit = audit;
+    }
+
+    /** The current users. */
+    public Users users() {
+        return users.get();
+    }
+
+    public Audit audit() {
+        return audit;
+    }
+
+    /** Returns why a caller may not make a request, or null if it may. It has no side effects. */
+    public Refusal refusal(Identity identity, Needs needs) {
+        return Decision.refusal(users.get(), identity, needs);
+    }
+
+    /** Like {@link #refusal}, but it records a refusal. {@code action} names the request, and must not quote the client. */
+    public Refusal check(Caller caller, String action, Needs needs) {
+        Refusal refusal = refusal(caller.identity(), needs);
+        if (refusal != null) {
+            audit.refused(caller, action, refusal.reason());
+        }
+        return refusal;
+    }
+
+    /**
+     * Returns the identity that a token proves, or null after recording the failure. A token is never accepted without TLS.
+     *
+     * @param user the user that the token must belong to, or null for any
+     */
+    public Identity authenticate(Caller caller, String user, String token) {
+        if (!caller.identity().usesTls()) {
+            audit.refused(caller, "login", "a token was sent without TLS");
+            return null;
+        }
+        ByteString hash = Tokens.hash(token);
+        User owner = users.get().withToken(hash);
+        if (owner == null || (user != null && !user.equals(owner.name()))) {
+            audit.refused(
+                    caller, "login", owner == null ? "the token is unknown" : "the token belongs to another user");
+            return null;
+        }
+        return new Identity(Identity.Kind.USER, owner.name(), hash);
+    }
+
+    /**
+     * Has {@code close} run once the identity's user or token is removed. It runs on the network thread, or at once if that has
+     * already happened. Cancel the registration when the connection ends or changes its identity.
+     */
+    public Registration onRevoked(Identity identity, Runnable close) {
+        if (identity.kind() != Identity.Kind.USER) {
+            return () -> {};
+        }
+        Login login = new Login(identity, close);
+        logins.add(login);
+        login.closeIfRevoked();
+        return login;
+    }
+
+    /** Closes the connections of removed users and tokens. The gateway calls it after the users have changed. */
+    public void closeRevoked() {
+        logins.forEach(Login::closeIfRevoked);
+    }
+
+    private final class Login implements Registration {
+        private final Identity identity;
+        private final Runnable close;
+
+        Login(Identity identity, Runnable close) {
+            this.identity = identity;
+            this.close = close;
+        }
+
+        void closeIfRevoked() {
+            if (users.get().of(identity) == null && logins.remove(this)) {
+                close.run();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            logins.remove(this);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.tenure.security;
+
+/** Records administrative requests and refusals. Any thread may call it, and it never blocks. No text may contain a value or a secret. */
+public interface Audit {
+    /** Records nothing. */
+    Audit NONE = new Audit() {
+        @Override
+        public void refused(Caller caller, String action, String reason) {}
+
+        @Override
+        public void allowed(Caller caller, String action) {}
+    };
+
+    /** A request or a login was refused. */
+    void refused(Caller caller, String action, String reason);
+
+    /** An administrative request was let in. It may still fail. */
+    void allowed(Caller caller, String action);
+}

@@ -1,0 +1,79 @@
+package io.tenure.security;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+
+/** What a request needs. It is listed on demand, so a caller who may do everything costs nothing. */
+@FunctionalInterface
+public interface Needs {
+    /** Reports each need, some perhaps more than once. A request that reports none is refused. */
+    void declare(Visitor visitor);
+
+    /** Receives the needs of a request. */
+    interface Visitor {
+        void needs(Privilege privilege);
+
+        void reads(ByteString key);
+
+        void readsRange(KeySpan range);
+
+        void writes(ByteString key);
+
+        void writesRange(KeySpan range);
+    }
+
+    static Needs of(Privilege privilege) {
+        return visitor -> visitor.needs(privilege);
+    }
+
+    /** The switch has no default, so a new operation does not compile until it declares its needs. */
+    static Needs of(ClientRequest request) {
+        return switch (request.getOperationCase()) {
+            case SET -> visitor -> visitor.writes(request.getSet().getKey());
+            case GET -> visitor -> visitor.reads(request.getGet().getKey());
+            case GET_MANY -> toRead(request.getGetMany().getKeysList());
+            case SCAN -> visitor -> visitor.readsRange(request.getScan().getSpan());
+            case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
+            case TRANSACTION -> of(request.getTransaction());
+            case OPEN_SESSION -> of(Privilege.IDENTITY);
+            case STATUS -> of(request.getStatus().getSlowWrites() ? Privilege.MONITOR : Privilege.IDENTITY);
+            case MEMBERS -> of(isChange(request.getMembers()) ? Privilege.MEMBERS : Privilege.MONITOR);
+            case TRANSFER, BACKUP -> of(Privilege.ADMIN);
+            case USERS -> of(Privilege.USERS);
+            case OPERATION_NOT_SET -> visitor -> {};
+        };
+    }
+
+    static Needs toRead(Iterable<ByteString> keys) {
+        return visitor -> {
+            visitor.needs(Privilege.IDENTITY);
+            keys.forEach(visitor::reads);
+        };
+    }
+
+    /** A step counts even if it would be skipped, because skipping reveals its condition. */
+    static Needs of(TransactionRequest transaction) {
+        return visitor -> {
+            visitor.needs(Privilege.IDENTITY);
+            transaction.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
+            for (KeyStep step : transaction.getStepsList()) {
+                step.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
+                if (step.getKind() == StepKind.GET) {
+                    visitor.reads(step.getKey());
+                } else {
+                    visitor.writes(step.getKey());
+                }
+            }
+        };
+    }
+
+    /** Every field but {@code based_on} counts as a change, so that a new one is not open to monitors by mistake. */
+    static boolean isChange(MembersRequest request) {
+        return request.toBuilder().clearBasedOn().build().getSerializedSize() > 0;
+    }
+}

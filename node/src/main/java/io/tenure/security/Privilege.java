@@ -1,0 +1,15 @@
+package io.tenure.security;
+
+/** What a request can need apart from rights on keys. */
+public enum Privilege {
+    /** Any identity. Clients need the status and the members to find the leader. */
+    IDENTITY,
+    /** Metrics, slow writes, placement and the health of members. */
+    MONITOR,
+    /** Changing the members. A node certificate may do that too, because {@code tenure join} has no other. */
+    MEMBERS,
+    /** Leadership transfers and backups. */
+    ADMIN,
+    /** Listing and changing users. It is the only privilege that callers without TLS never have. */
+    USERS
+}

@@ -1,0 +1,84 @@
+package io.tenure.security;
+
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The users as of one point in the log. Immutable. */
+public final class Users {
+    public static final Users NONE = new Users();
+
+    /** In place of a version: the caller is not a user, so changes to users do not concern its request. */
+    public static final long ANY_VERSION = -1;
+
+    /** What each line says, so that a change need not parse the other lines again. */
+    private final Map<String, Optional<User>> parsed = new HashMap<>();
+
+    private final Map<String, User> byName = new HashMap<>();
+    private final Map<ByteString, User> byTokenHash = new HashMap<>();
+    private long version;
+    private int lastNumber;
+
+    private Users() {}
+
+    /** Returns the users that these lines describe, which are the latest of each name. */
+    public Users updatedTo(Iterable<String> lines) {
+        Users next = new Users();
+        for (String line : lines) {
+            Optional<User> user = parsed.containsKey(line) ? parsed.get(line) : UserText.parse(line);
+            next.parsed.put(line, user);
+            user.ifPresent(next::add);
+        }
+        return next;
+    }
+
+    private void add(User user) {
+        version = Math.max(version, user.version());
+        lastNumber = Math.max(lastNumber, user.number());
+        if (!user.isRemoved()) {
+            byName.put(user.name(), user);
+            user.record().getTokenHashesList().forEach(hash -> byTokenHash.put(hash, user));
+        }
+    }
+
+    /** The number of changes that were ever made to users. */
+    public long version() {
+        return version;
+    }
+
+    /** The highest number that a user has ever had. */
+    public int lastNumber() {
+        return lastNumber;
+    }
+
+    /** Returns null if there is no such user. */
+    public User named(String name) {
+        return byName.get(name);
+    }
+
+    /** Returns null if no user has this token. */
+    public User withToken(ByteString hash) {
+        return byTokenHash.get(hash);
+    }
+
+    /** Returns the user of an identity, or null if the user, or the token that it has shown, does not exist. */
+    public User of(Identity identity) {
+        User user = byName.get(identity.user());
+        boolean isValid = user != null
+                && (identity.tokenHash().isEmpty()
+                        || user.record().getTokenHashesList().contains(identity.tokenHash()));
+        return isValid ? user : null;
+    }
+
+    public int count() {
+        return byName.size();
+    }
+
+    /** In the order of their names. */
+    public List<User> all() {
+        return byName.values().stream().sorted(Comparator.comparing(User::name)).toList();
+    }
+}

@@ -1,0 +1,25 @@
+package io.tenure.transport;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.tenure.security.Identity;
+
+/** What TLS has established about an accepted connection. Confined to its event loop. */
+public interface ChannelSecurity {
+    /** {@link Listener} sets it on the connections of a node that has the {@code security} setting. */
+    AttributeKey<ChannelSecurity> KEY = AttributeKey.valueOf(ChannelSecurity.class, "security");
+
+    /** A connection of a node without the {@code security} setting. */
+    ChannelSecurity UNSECURED = () -> Identity.UNSECURED;
+
+    static ChannelSecurity of(Channel channel) {
+        ChannelSecurity security = channel.attr(KEY).get();
+        return security == null ? UNSECURED : security;
+    }
+
+    /** The identity without a token. It is final once the first bytes have reached the port's handlers, and anonymous before. */
+    Identity identity();
+
+    /** Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token. */
+    default void onAuthenticated() {}
+}

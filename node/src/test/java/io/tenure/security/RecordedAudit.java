@@ -1,0 +1,19 @@
+package io.tenure.security;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** An audit trail in memory. */
+public final class RecordedAudit implements Audit {
+    public final List<String> lines = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void refused(Caller caller, String action, String reason) {
+        lines.add("refused " + caller.identity() + " " + action + ": " + reason);
+    }
+
+    @Override
+    public void allowed(Caller caller, String action) {
+        lines.add("allowed " + caller.identity() + " " + action);
+    }
+}

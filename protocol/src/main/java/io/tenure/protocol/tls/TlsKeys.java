@@ -1,0 +1,66 @@
+package io.tenure.protocol.tls;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The contents of {@link TlsFiles}.
+ *
+ * @param chain empty for a client without a certificate
+ * @param key null if {@code chain} is empty
+ */
+public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> chain, PrivateKey key) {
+    /** The only version of TLS that Tenure speaks. */
+    public static final String PROTOCOL = "TLSv1.3";
+
+    /** The name in this side's own certificate. */
+    public Optional<CertificateName> name() {
+        return chain.stream().findFirst().flatMap(CertificateName::of);
+    }
+
+    /** Verifies certificates against {@link #authorities}. */
+    public X509ExtendedTrustManager trust() {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (int i = 0; i < authorities.size(); i++) {
+                store.setCertificateEntry("ca" + i, authorities.get(i));
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("every JVM must be able to verify certificates", e);
+        }
+    }
+
+    /** Returns a context for connecting. It checks the host name, the role "node", and the realm if this side has one. */
+    public SslContext clientContext() throws TlsFileException {
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .protocols(PROTOCOL)
+                .endpointIdentificationAlgorithm("HTTPS")
+                .trustManager(new NodeTrust(trust(), name().map(CertificateName::realm)));
+        try {
+            return (key == null ? builder : builder.keyManager(key, chain)).build();
+        } catch (SSLException e) {
+            throw new TlsFileException("the certificates cannot be used for TLS: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "TlsKeys[" + name().map(CertificateName::toUri).orElse("no certificate") + "]";
+    }
+}

@@ -1,0 +1,38 @@
+package io.tenure.protocol.tls;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/** Creates and hashes the tokens of users. A token has 256 random bits, so a fast hash without a salt is enough. */
+public final class Tokens {
+    /** The length of a token's hash. */
+    public static final int HASH_BYTES = 32;
+
+    /** Lets people and secret scanners recognize a token. */
+    public static final String PREFIX = "tenure_";
+
+    private static final int RANDOM_BYTES = 32;
+
+    private Tokens() {}
+
+    /** Returns a new token. It needs no quoting in a shell, a URL or a header. */
+    public static String generate() {
+        byte[] random = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(random);
+        return PREFIX + HexFormat.of().formatHex(random);
+    }
+
+    /** Returns the SHA-256 of a token, which is all that a cluster stores of it. */
+    public static ByteString hash(String token) {
+        try {
+            return ByteString.copyFrom(
+                    MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM must have SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.tenure.protocol.tls;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+
+/** A new CA that issues certificates within milliseconds, as PEM files in one directory. */
+public final class TestCertificates {
+    private final Path directory;
+    private final String realm;
+    private final X509Bundle authority;
+
+    /** Creates the directory if needed, and writes {@code ca.pem} into it. */
+    public TestCertificates(Path directory, String realm) {
+        this.directory = directory;
+        this.realm = realm;
+        try {
+            authority = validToday()
+                    .subject("CN=test CA " + UUID.randomUUID())
+                    .setIsCertificateAuthority(true)
+                    .setKeyUsage(true, CertificateBuilder.KeyUsage.keyCertSign)
+                    .buildSelfSigned();
+            Files.createDirectories(directory);
+            Files.writeString(ca(), authority.getCertificatePEM());
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    public Path ca() {
+        return directory.resolve("ca.pem");
+    }
+
+    /** The files of a client that has no certificate. */
+    public TlsFiles anonymous() {
+        return new TlsFiles(ca(), null, null);
+    }
+
+    /** Issues a certificate for localhost and 127.0.0.1. */
+    public TlsFiles node() {
+        return issue("node", uriOf(CertificateName.Role.NODE, ""), TestCertificates::forLoopback);
+    }
+
+    public TlsFiles root() {
+        return client(CertificateName.Role.ROOT);
+    }
+
+    public TlsFiles monitor() {
+        return client(CertificateName.Role.MONITOR);
+    }
+
+    public TlsFiles user(String name) {
+        return issue("user-" + name, uriOf(CertificateName.Role.USER, name), UnaryOperator.identity());
+    }
+
+    /** Makes a certificate fit for a server on this machine. */
+    public static CertificateBuilder forLoopback(CertificateBuilder builder) {
+        return builder.addExtendedKeyUsageServerAuth()
+                .addSanDnsName("localhost")
+                .addSanIpAddress(InetAddress.getLoopbackAddress());
+    }
+
+    /** Writes {@code NAME.pem} and {@code NAME.key} with a client certificate that {@code change} has adjusted. */
+    public TlsFiles issue(String name, String uri, UnaryOperator<CertificateBuilder> change) {
+        TlsFiles files = new TlsFiles(ca(), directory.resolve(name + ".pem"), directory.resolve(name + ".key"));
+        try {
+            X509Bundle issued = change.apply(validToday()
+                            .subject("CN=" + name)
+                            .addSanUriName(uri)
+                            .addExtendedKeyUsageClientAuth())
+                    .buildIssuedBy(authority);
+            Files.writeString(files.certificate(), issued.getCertificatePEM());
+            Files.writeString(files.key(), issued.getPrivateKeyPEM());
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+        return files;
+    }
+
+    private TlsFiles client(CertificateName.Role role) {
+        return issue(role.name().toLowerCase(Locale.ROOT), uriOf(role, ""), UnaryOperator.identity());
+    }
+
+    private String uriOf(CertificateName.Role role, String user) {
+        return new CertificateName(realm, role, user).toUri();
+    }
+
+    private static CertificateBuilder validToday() {
+        Instant now = Instant.now();
+        return new CertificateBuilder()
+                .ecp256()
+                .notBefore(now.minus(Duration.ofHours(1)))
+                .notAfter(now.plus(Duration.ofDays(365)));
+    }
+}
