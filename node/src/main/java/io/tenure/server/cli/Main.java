@@ -9,6 +9,7 @@ import io.tenure.replica.members.StoredMembers;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeProcess;
 import io.tenure.server.TenureNode;
+import io.tenure.server.certs.CertsException;
 import io.tenure.server.demo.DemoCommand;
 import io.tenure.server.demo.DemoException;
 import io.tenure.server.join.JoinException;
@@ -42,6 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Main.Version.class,
         subcommands = {
             DemoCommand.class,
+            CertsCommand.class,
             JoinCommand.class,
             VerifyCommand.class,
             RejoinCommand.class,
@@ -76,7 +78,7 @@ final class Main implements Callable<Integer> {
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /** Operators look for these next to restore and verify. */
-    private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status");
+    private static final Set<String> KV_COMMANDS = Set.of("backup", "export", "import", "members", "status", "user");
 
     private final NodeProcess.Starter starter;
 
@@ -249,6 +251,7 @@ final class Main implements Callable<Integer> {
         boolean ran = thrown instanceof RanException;
         Throwable failure = ran ? thrown.getCause() : thrown;
         boolean isForUsers = failure instanceof SettingsException
+                || failure instanceof CertsException
                 || failure instanceof DemoException
                 || failure instanceof JoinException
                 || failure instanceof StorageException
