@@ -182,6 +182,10 @@ public final class Replica {
         return cluster;
     }
 
+    public Access access() {
+        return access;
+    }
+
     public ClientGateway gateway() {
         return gateway;
     }

@@ -2,6 +2,7 @@ package io.tenure.security;
 
 import com.google.protobuf.ByteString;
 import io.tenure.protocol.proto.KeySpan;
+import io.tenure.protocol.tls.Tokens;
 
 /** The rules of {@link Access}, applied to one request. */
 final class Decision implements Needs.Visitor {
@@ -46,7 +47,7 @@ final class Decision implements Needs.Visitor {
         if (!decision.hasDeclared) {
             return new Refusal(false, "the request does not declare which rights it needs");
         }
-        return decision.lack == null ? null : new Refusal(false, decision.lack);
+        return decision.lack == null ? null : new Refusal(false, Tokens.redact(decision.lack));
     }
 
     @Override

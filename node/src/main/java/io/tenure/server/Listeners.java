@@ -94,6 +94,7 @@ final class Listeners {
                 network,
                 replica.cluster(),
                 replica.gateway(),
+                replica.access(),
                 forwarder,
                 replica.published().status::get,
                 links::redisAddresses,

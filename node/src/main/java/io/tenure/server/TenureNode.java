@@ -138,6 +138,11 @@ public final class TenureNode implements NodeProcess {
         }
 
         @Override
+        public boolean hasOpenMetrics() {
+            return false;
+        }
+
+        @Override
         public String metrics() {
             return metrics.read(open().map(ReplicaHost.Open::replica).orElse(null), isRepairing());
         }

@@ -2,6 +2,7 @@ package io.tenure.api.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -18,6 +19,8 @@ import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyState;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Refusal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -132,13 +135,19 @@ final class EventStream {
         CompletableFuture<Result> result = request.getScan().getLimit() > 0
                 ? client.calls().read(node.get(), call)
                 : client.calls().poll(node.get(), call);
-        result.thenAccept(this::onResult).exceptionally(thrown -> {
+        result.thenAccept(found -> onResult(node.get().access(), found)).exceptionally(thrown -> {
             onFailure(thrown);
             return null;
         });
     }
 
-    private void onResult(Result result) {
+    private void onResult(Access access, Result result) {
+        // A listing asks for parts of the range, so only this check sees all of it.
+        Refusal refusal =
+                access.check(client.calls().caller(), Route.WATCH.path(), visitor -> visitor.readsRange(span));
+        if (refusal != null) {
+            throw HttpException.of(refusal);
+        }
         ClientReply reply = HttpException.expect(Result.Spanned.class, result).reply();
         if (logic == null) {
             beginAfter(reply.getIndex());
@@ -158,10 +167,18 @@ final class EventStream {
             return;
         }
         HttpException refusal = HttpException.causeOf(thrown);
-        if (refusal != null) {
-            sendTrouble(refusal.getMessage());
-        } else {
+        if (refusal == null) {
             client.channel().pipeline().fireExceptionCaught(thrown);
+        } else if (!refusal.isDenial()) {
+            sendTrouble(refusal.getMessage());
+        } else if (!opened.complete(refusal.response())) {
+            ByteString last = event("event: denied\n", json -> json.writeStringField("error", refusal.getMessage()));
+            client.writer()
+                    .sendEvent(
+                            last,
+                            () -> client.channel()
+                                    .close()
+                                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
         }
     }
 

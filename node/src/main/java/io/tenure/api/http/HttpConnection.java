@@ -18,7 +18,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.security.Caller;
-import io.tenure.security.Identity;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
@@ -40,6 +39,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** What the connections of a port share. */
     record Port(
             Network network,
+            NodeView observed,
             Routes routes,
             Quotas quotas,
             ConnectionLimit limit,
@@ -58,14 +58,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final Port port;
     private final SocketChannel channel;
     private final ConnectionMemory memory;
-    private final Client client;
+    private final ResponseWriter writer;
+    private final Authenticator authenticator;
     private State state = State.READING_HEAD;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
     /** Null between requests. */
     private RequestReader reader;
 
+    /** Of the current request, once it has been admitted. */
+    private Caller caller;
+
     private boolean isLargeUpload;
+    private boolean isRevoked;
     private boolean hasInputEnded;
 
     HttpConnection(Port port, SocketChannel channel) {
@@ -73,15 +78,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         this.channel = channel;
         Network network = port.network();
         memory = new ConnectionMemory(network, network.memory().open(channel, "HTTP"));
-        client = new Client(
-                channel,
-                memory,
-                new NodeCalls(
-                        network,
-                        port.quotas(),
-                        memory,
-                        new Caller(Caller.Port.HTTP, String.valueOf(channel.remoteAddress()), Identity.UNSECURED)),
-                new ResponseWriter(channel, memory));
+        writer = new ResponseWriter(channel, memory);
+        authenticator = new Authenticator(port.observed(), channel, this::onRevoked);
+        caller = authenticator.connection();
         channel.closeFuture().addListener(closed -> {
             discardInput();
             memory.close();
@@ -134,7 +133,60 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         if (reader == null || !reader.readHead(input)) {
             awaitInput();
-        } else if (!port.limit().admit(channel) && !Routes.isMonitoring(reader.request())) {
+        } else if (authenticator.isSecured()) {
+            authenticate();
+        } else {
+            admit();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is answered.
+    private void authenticate() {
+        state = State.WAITING;
+        port.limit().onBusy(channel);
+        CompletableFuture.completedFuture(reader.request())
+                .thenCompose(head -> authenticator.admit(head, reader.authorizations()))
+                .whenComplete((admitted, thrown) -> run(() -> {
+                    if (thrown != null) {
+                        deny(HttpException.responseTo(thrown));
+                    } else if (authenticator.isStranger() && !reader.isComplete()) {
+                        throw HttpException.badRequest("a request without an identity must not have a body");
+                    } else {
+                        caller = admitted;
+                        port.limit().onIdle(channel);
+                        admit();
+                    }
+                }));
+    }
+
+    /** The body is never read, so the connection stays open only if there is none. */
+    private void deny(Response response) {
+        Request request = reader.request();
+        boolean isKnown = !response.status().equals(HttpResponseStatus.UNAUTHORIZED);
+        send(
+                response,
+                reader.isHeadMethod(),
+                request.isHttp10(),
+                isKnown && reader.isComplete() && mayKeepAlive(request));
+    }
+
+    /** A stranger's connection is closed after a few seconds, which could fail its next health check. So it gets one response. */
+    private boolean mayKeepAlive(Request request) {
+        return request.keepsAlive()
+                && !authenticator.isStranger()
+                && port.limit().admit(channel);
+    }
+
+    /** A request that is being served still gets its response, and an event stream ends with its next event. */
+    private void onRevoked() {
+        isRevoked = true;
+        if (state == State.READING_HEAD || state == State.READING_BODY) {
+            close();
+        }
+    }
+
+    private void admit() {
+        if (!port.limit().admit(channel) && !Route.of(reader.request()).isMonitoring()) {
             refuse(Routes.portIsFull(reader.request(), port.limit().connectionsMax()));
         } else if (!awaitsUploadQuota(this::beginBody)) {
             beginBody();
@@ -191,7 +243,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (isLargeUpload) {
             memory.onUploaded(port.quotas().uploads(), reader.expectedBodyBytes());
         }
-        if (Routes.isHealthCheck(reader.request())) {
+        if (Route.of(reader.request()).isHealthCheck()) {
             answer();
         } else {
             port.network().turns().run(() -> run(this::answer));
@@ -203,7 +255,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         Request request = reader.request();
         boolean isHead = request.method().equals(HttpMethod.HEAD);
         boolean isHttp10 = request.isHttp10();
-        boolean keepsAlive = request.keepsAlive() && port.limit().admit(channel);
+        boolean keepsAlive = mayKeepAlive(request);
+        Client client =
+                new Client(channel, memory, new NodeCalls(port.network(), port.quotas(), memory, caller), writer);
         CompletableFuture.completedFuture(request)
                 .thenCompose(whole -> port.routes().answer(whole, client))
                 .whenComplete((response, thrown) -> run(() -> {
@@ -224,8 +278,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         send(response, reader != null && reader.isHeadMethod(), false, false);
     }
 
-    private void send(Response response, boolean isHead, boolean isHttp10, boolean keepsAlive) {
+    private void send(Response response, boolean isHead, boolean isHttp10, boolean mayKeepAlive) {
         HttpResponse head = response.head();
+        boolean keepsAlive = mayKeepAlive && !isRevoked;
         reader = null;
         if (!keepsAlive) {
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
@@ -235,7 +290,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         memory.holdRequest(input.capacity());
         port.limit().onIdle(channel);
-        client.writer().send(head, isHead ? ByteString.EMPTY : response.body(), keepsAlive ? this::next : this::linger);
+        writer.send(head, isHead ? ByteString.EMPTY : response.body(), keepsAlive ? this::next : this::linger);
     }
 
     private void next() {

@@ -3,6 +3,7 @@ package io.tenure.api.http;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.security.Refusal;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,19 @@ final class HttpException extends RuntimeException {
 
     static HttpException of(HttpResponseStatus status, String why) {
         return new HttpException(Response.error(status, why), why);
+    }
+
+    static HttpException of(Refusal refusal) {
+        return refusal.isUnauthenticated()
+                ? unauthorized(refusal.reason(), null)
+                : of(HttpResponseStatus.FORBIDDEN, refusal.reason());
+    }
+
+    /** {@code error} is a code of RFC 6750, or null if the request had no token. */
+    static HttpException unauthorized(String why, String error) {
+        String challenge = "Bearer realm=\"tenure\"" + (error == null ? "" : ", error=\"" + error + "\"");
+        return new HttpException(
+                Response.error(HttpResponseStatus.UNAUTHORIZED, why).with("www-authenticate", challenge), why);
     }
 
     static HttpException badRequest(String why) {
@@ -52,6 +66,9 @@ final class HttpException extends RuntimeException {
         if (!(result instanceof Result.Failed failed)) {
             return kind.cast(result);
         }
+        if (failed.refusal() == Outcome.DENIED && failed.failure() != Result.Failure.UNKNOWN) {
+            throw of(HttpResponseStatus.FORBIDDEN, failed.reason());
+        }
         HttpResponseStatus status = switch (failed.failure()) {
             case INVALID -> HttpResponseStatus.BAD_REQUEST;
             case UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
@@ -61,6 +78,12 @@ final class HttpException extends RuntimeException {
                         : HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
         throw of(status, failed.reason());
+    }
+
+    /** Whether the caller has no valid identity, or lacks a right. */
+    boolean isDenial() {
+        return response.status().equals(HttpResponseStatus.UNAUTHORIZED)
+                || response.status().equals(HttpResponseStatus.FORBIDDEN);
     }
 
     Response response() {

@@ -65,6 +65,7 @@ public final class HttpPort {
         InetAddress host = bind.resolve().getAddress();
         HttpConnection.Port port = new HttpConnection.Port(
                 network,
+                observed,
                 new Routes(observed, network, host != null && host.isLoopbackAddress()),
                 new Quotas(network),
                 new ConnectionLimit(network, limits.connectionsMax()),

@@ -49,6 +49,10 @@ final class NodeCalls {
         this.memory = memory;
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     /** Runs a read. Its size is not known beforehand, so a result that does not fit is dropped and read again when it does. */
     CompletableFuture<Result> read(ReplicaBridge node, Function<Forwarder.Proxy, CompletableFuture<Result>> read) {
         return memory.reserve(quotas.reads(), READ_GUESS_BYTES).thenCompose(guess -> {

@@ -9,6 +9,9 @@ public interface NodeView {
 
     boolean isRepairing();
 
+    /** Whether {@code /metrics} needs no identity ({@code security.openMetrics}). */
+    boolean hasOpenMetrics();
+
     /** As they are now, in Prometheus' text format. */
     String metrics();
 }

@@ -1,5 +1,8 @@
 package io.tenure.api.http;
 
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.api.forward.CatchUp;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.forward.GatewayLink;
 import io.tenure.client.logic.Result;
@@ -10,6 +13,7 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.transport.Network;
@@ -27,6 +31,7 @@ public final class ReplicaBridge {
     private final Forwarder forwarder;
     private final BooleanSupplier isRejoining;
     private final PlainWrites plainWrites;
+    private final CatchUp catchUp;
     private final SharedCall<ClientReply> status =
             new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
     private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
@@ -43,11 +48,25 @@ public final class ReplicaBridge {
         this.gateway = gateway;
         this.forwarder = forwarder;
         this.isRejoining = isRejoining;
+        catchUp = new CatchUp(network, gateway);
         plainWrites = new PlainWrites(network, switchIndex);
     }
 
     boolean isRejoining() {
         return isRejoining.getAsBoolean();
+    }
+
+    Access access() {
+        return gateway.access();
+    }
+
+    /** Completes on the given loop, with whether the node has applied everything that was committed before the call. */
+    CompletableFuture<Boolean> catchUp(EventLoop own) {
+        CompletableFuture<Boolean> isCurrent =
+                CompletableFuture.completedFuture(catchUp).thenComposeAsync(CatchUp::await, network.loop());
+        ScheduledFuture<?> limit =
+                own.schedule(() -> isCurrent.complete(false), Keys.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return isCurrent.whenCompleteAsync((found, thrown) -> limit.cancel(false), own);
     }
 
     PlainWrites plainWrites() {

@@ -86,6 +86,16 @@ final class RequestReader {
         return request.withBody(request.method().equals(HttpMethod.PUT) ? body.toByteString() : ByteString.EMPTY);
     }
 
+    /** The values of the header Authorization. They are not part of {@link Request}, so that they cannot be printed with it. */
+    List<String> authorizations() {
+        return head.headers().getAll(HttpHeaderNames.AUTHORIZATION);
+    }
+
+    /** Whether the request has been read to its end. Right after the head, that means that it has no body. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
     /** Whether at least the request line has been read. */
     boolean hasBegun() {
         return head != null;

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.tenure.protocol.tls.Tokens;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -34,8 +35,9 @@ record Response(HttpResponseStatus status, String contentType, ByteString body, 
         return new Response(status, "text/plain; charset=utf-8", ByteString.copyFromUtf8(lines), Map.of());
     }
 
+    /** Errors quote the request and end up in the logs of clients, so a misplaced token is hidden. */
     static Response error(HttpResponseStatus status, String why) {
-        Response response = json(status, json -> json.writeStringField("error", why));
+        Response response = json(status, json -> json.writeStringField("error", Tokens.redact(why)));
         return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE) ? response.with("retry-after", "1") : response;
     }
 

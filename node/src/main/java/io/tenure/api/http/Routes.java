@@ -18,11 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Maps each request path to its handler. */
 final class Routes {
-    private static final String KEY = "/keys/";
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-    private static final String PATHS = "/metrics /livez /readyz /leader /status /keys /keys/KEY /watch";
-    private static final Set<String> ALL_PATHS = Set.of(("/ " + PATHS).split(" ", -1));
-    private static final Set<String> HEALTH_PATHS = Set.of("/livez", "/readyz", "/leader");
     private static final List<String> READ_METHODS = List.of("GET", "HEAD", "OPTIONS");
     private static final List<String> KEY_METHODS = List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
     private static final Set<String> OTHER_KNOWN_METHODS = Set.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
@@ -39,75 +35,71 @@ final class Routes {
         health = new Health(observed, network.loop());
     }
 
-    /** Health checks never wait behind other requests. */
-    static boolean isHealthCheck(Request request) {
-        return HEALTH_PATHS.contains(request.path());
-    }
-
-    /** These requests are served even when the port is full. */
-    static boolean isMonitoring(Request request) {
-        return isHealthCheck(request)
-                || request.path().equals("/status")
-                || request.path().equals("/metrics");
-    }
-
-    /** The response to any other request on a connection beyond the limit. */
+    /** The response to a request on a connection beyond the limit. */
     static Response portIsFull(Request request, int connectionsMax) {
-        String why = "not done: the HTTP port has reached its limit of " + connectionsMax
-                + " connections (limits.connectionsMax)";
-        return request.path().equals("/watch") && request.method().equals(HttpMethod.GET)
+        return unavailable(
+                request,
+                "not done: the HTTP port has reached its limit of " + connectionsMax
+                        + " connections (limits.connectionsMax)");
+    }
+
+    /** The response to a request that the client should send again later. */
+    static Response unavailable(Request request, String why) {
+        return Route.of(request) == Route.WATCH && request.method().equals(HttpMethod.GET)
                 ? EventStream.retryLater(why)
                 : Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, why);
     }
 
     /** Completes on the HTTP thread, with null if the response is a stream. May throw or fail with an {@link HttpException}. */
     CompletableFuture<Response> answer(Request request, Client client) {
-        String path = request.path();
+        Route route = Route.of(request);
         boolean isOptions = request.method().equals(HttpMethod.OPTIONS);
-        if (path.startsWith(KEY) || (isOptions && path.equals("*"))) {
+        if (route == Route.KEY || (isOptions && request.path().equals("*"))) {
             allow(request, KEY_METHODS);
-            return isOptions
-                    ? options(KEY_METHODS)
-                    : key(request, Request.bytes(path.substring(KEY.length())), client.calls());
+            return isOptions ? options(KEY_METHODS) : serve(route, request, client);
         }
-        if (!ALL_PATHS.contains(path)) {
-            throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; the paths are: " + PATHS);
+        if (route == Route.UNKNOWN) {
+            return serve(route, request, client);
         }
         allow(request, READ_METHODS);
         if (isOptions) {
             // HAProxy checks by OPTIONS unless it is configured otherwise, so the status is that of a GET.
-            return path.equals("/watch")
+            return route == Route.WATCH
                     ? options(READ_METHODS)
-                    : read(request, client).thenApply(response -> withAllow(response, READ_METHODS));
+                    : serve(route, request, client).thenApply(response -> withAllow(response, READ_METHODS));
         }
         Response instead = new Preconditions(request).insteadOfUntagged();
-        if (instead != null && path.equals("/watch")) {
+        if (instead != null && route == Route.WATCH) {
             return CompletableFuture.completedFuture(instead);
         }
-        return read(request, client)
+        return serve(route, request, client)
                 .thenApply(response ->
                         instead != null && response.status().equals(HttpResponseStatus.OK) ? instead : response);
     }
 
-    private CompletableFuture<Response> read(Request request, Client client) {
-        return switch (request.path()) {
-            case "/metrics" -> CompletableFuture.completedFuture(metrics());
-            case "/livez" -> health.live(request);
-            case "/readyz" -> health.ready(request);
-            case "/leader" -> health.leader(request);
-            case "/status" -> status();
-            case "/keys" -> Keys.scan(servingKeys(request), request, client.calls());
-            case "/watch" -> {
-                checkHost(request);
+    private CompletableFuture<Response> serve(Route route, Request request, Client client) {
+        return switch (route) {
+            case METRICS -> CompletableFuture.completedFuture(metrics());
+            case LIVE -> health.live(request);
+            case READY -> health.ready(request);
+            case LEADER -> health.leader(request);
+            case STATUS -> status();
+            case LIST -> Keys.scan(servingKeys(request, client.calls()), request, client.calls());
+            case KEY -> key(request, Route.keyOf(request), client.calls());
+            case WATCH -> {
+                checkHost(request, client.calls());
                 yield EventStream.open(observed, health, request, client);
             }
-            default ->
-                CompletableFuture.completedFuture(Response.text(HttpResponseStatus.OK, "Tenure: " + PATHS + "\n"));
+            case INDEX ->
+                CompletableFuture.completedFuture(
+                        Response.text(HttpResponseStatus.OK, "Tenure: " + Route.PATHS + "\n"));
+            case UNKNOWN ->
+                throw HttpException.of(HttpResponseStatus.NOT_FOUND, "no such path; the paths are: " + Route.PATHS);
         };
     }
 
     private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {
-        ReplicaBridge node = servingKeys(request);
+        ReplicaBridge node = servingKeys(request, calls);
         String tooLong = Limits.tooLong("key", key.size(), Limits.KEY_BYTES_MAX);
         if (tooLong != null) {
             throw HttpException.badRequest(tooLong);
@@ -145,18 +137,21 @@ final class Routes {
                         HttpException.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not done: " + health.notServing()));
     }
 
-    private ReplicaBridge servingKeys(Request request) {
-        checkHost(request);
+    private ReplicaBridge servingKeys(Request request, NodeCalls calls) {
+        checkHost(request, calls);
         return serving();
     }
 
-    /** A web page whose own name is made to resolve to 127.0.0.1 could otherwise read and write through its reader's browser. */
-    private void checkHost(Request request) {
+    /**
+     * A web page whose own name is made to resolve to 127.0.0.1 could otherwise read and write through its reader's browser.
+     * Over TLS, the browser refuses the node's certificate for that name.
+     */
+    private void checkHost(Request request, NodeCalls calls) {
         String host = request.host();
         boolean isLocal = host.equalsIgnoreCase("localhost")
                 || NetUtil.isValidIpV4Address(host)
                 || NetUtil.isValidIpV6Address(host);
-        if (isOnLoopback && !isLocal) {
+        if (isOnLoopback && !isLocal && !calls.caller().identity().usesTls()) {
             throw HttpException.of(
                     HttpResponseStatus.FORBIDDEN,
                     "on loopback, keys are served only if the header Host is localhost or an IP address");

@@ -123,7 +123,7 @@ final class Batch {
     boolean mustBeSplit(Result result) {
         return plansWithData > 1
                 && result instanceof Result.Failed failed
-                && failed.failure() == Result.Failure.INVALID;
+                && (failed.failure() == Result.Failure.INVALID || Failures.isDenied(failed));
     }
 
     List<Batch> halves() {

@@ -135,6 +135,8 @@ final class CommandPipeline {
             return State.WAITS;
         } else if (session.hasQuit || port.isDraining) {
             return State.ENDED;
+        } else if (!session.login().hasBegun()) {
+            beginLogin();
         } else if (!batches.isEmpty()) {
             send(batches.poll());
         } else if (next != null) {
@@ -146,6 +148,18 @@ final class CommandPipeline {
             sendGathered();
         }
         return null;
+    }
+
+    private void beginLogin() {
+        await(
+                session.login().begin().handle((done, thrown) -> thrown == null ? null : asReply(thrown)),
+                refusal -> 0,
+                refusal -> {
+                    if (refusal != null) {
+                        session.hasQuit = true;
+                        write(refusal);
+                    }
+                });
     }
 
     /** Returns false if more bytes must arrive first. */

@@ -11,6 +11,7 @@ import io.tenure.api.redis.CommandPipeline.State;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.resp.Reply;
+import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
 import io.tenure.transport.RateLimitedLog;
@@ -69,6 +70,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         session.countMemoryIn(this);
         // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
         ctx.channel().closeFuture().addListener(closed -> onClosed());
+        session.login().attach(ChannelSecurity.of(ctx.channel()), this::close);
         if (!port.admit(session)) {
             new Reply.Failure("ERR max number of clients reached").writeStart(output.buffer(), false);
             session.hasQuit = true;

@@ -44,6 +44,11 @@ final class HttpAvailabilityTest {
         }
 
         @Override
+        public boolean hasOpenMetrics() {
+            return false;
+        }
+
+        @Override
         public String metrics() {
             return "up 1\n";
         }

@@ -19,7 +19,11 @@ final class RawHttp implements AutoCloseable {
     private final InputStream in;
 
     RawHttp(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    RawHttp(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(30_000);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -47,6 +51,16 @@ final class RawHttp implements AutoCloseable {
 
     String readToEnd() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The next response with its body, or the head of an event stream. */
+    String readResponse(boolean isHeadOnly) throws IOException {
+        List<String> head = readBlock();
+        int length = head.stream()
+                .filter(line -> !isHeadOnly && line.startsWith("content-length: "))
+                .mapToInt(line -> Integer.parseInt(line.substring(line.indexOf(' ') + 1)))
+                .sum();
+        return String.join("\n", head) + "\n\n" + new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
     }
 
     /** The lines up to the next empty one: the head of a response, or an event. */

@@ -105,6 +105,7 @@ final class LaggingFollowerTest {
                 network,
                 cluster,
                 follower.gateway,
+                follower.gateway.access(),
                 forwarder,
                 follower.status::get,
                 member -> RedisAddresses.NONE,

@@ -17,6 +17,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.raft.MemoryUse;
 import io.tenure.raft.Role;
+import io.tenure.security.Access;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.ClientServerLimits;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +50,7 @@ final class Planning {
                 network,
                 new ClusterView("test", 0, new TreeMap<>(Map.of(0, address, 1, address, 2, address))),
                 null,
+                Access.WITHOUT_USERS,
                 null,
                 () -> status,
                 member -> RedisAddresses.NONE,

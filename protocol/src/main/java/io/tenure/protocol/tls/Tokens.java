@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /** Creates and hashes the tokens of users. A token has 256 random bits, so a fast hash without a salt is enough. */
 public final class Tokens {
@@ -17,7 +18,15 @@ public final class Tokens {
 
     private static final int RANDOM_BYTES = 32;
 
+    /** It also matches a token that was cut short. */
+    private static final Pattern TOKEN = Pattern.compile(PREFIX + "[0-9a-f]{16,}+");
+
     private Tokens() {}
+
+    /** Hides the tokens in a message that quotes a client's input. */
+    public static String redact(String text) {
+        return text.contains(PREFIX) ? TOKEN.matcher(text).replaceAll(PREFIX + "(hidden)") : text;
+    }
 
     /** Returns a new token. It needs no quoting in a shell, a URL or a header. */
     public static String generate() {

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +27,7 @@ final class ClientCommand {
         return switch (request.word(1)) {
             case "list" -> {
                 Predicate<Session> filter = filter(request);
-                yield (Task.Job) () -> list(session, filter);
+                yield (Task.Job) () -> list(session, visibleTo(session).and(filter));
             }
             case "reply" -> Task.inTurn(() -> switchReplies(session, request));
             default -> Plan.of(reply(session, request));
@@ -96,6 +98,12 @@ final class ClientCommand {
             default -> throw CommandException.syntax();
         }
         return Reply.OK;
+    }
+
+    private static Predicate<Session> visibleTo(Session viewer) {
+        String owner = viewer.login().owner();
+        boolean seesAll = viewer.login().may(Needs.of(Privilege.ADMIN));
+        return session -> seesAll || session.login().owner().equals(owner);
     }
 
     private static Predicate<Session> filter(Request request) {

@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -17,11 +18,11 @@ final class ClusterCommands {
 
     static List<Command> all() {
         return List.of(
-                Command.local("cluster", -2, ClusterCommands::cluster),
-                Command.local("readonly", 1, (session, request) -> readHere(session, true)),
-                Command.local("readwrite", 1, (session, request) -> readHere(session, false)),
+                Command.local("cluster", -2, Rights.IDENTITY, ClusterCommands::cluster),
+                Command.local("readonly", 1, Rights.IDENTITY, (session, request) -> readHere(session, true)),
+                Command.local("readwrite", 1, Rights.IDENTITY, (session, request) -> readHere(session, false)),
                 // No slot ever moves.
-                Command.local("asking", 1, (session, request) -> Reply.OK));
+                Command.local("asking", 1, Rights.IDENTITY, (session, request) -> Reply.OK));
     }
 
     private static Reply readHere(Session session, boolean wanted) {

@@ -3,6 +3,10 @@ package io.tenure.api.redis.command;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.KeySpan;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -12,7 +16,7 @@ import java.util.function.Function;
  *
  * @param arity the number of words, including the name; if negative, the minimum number
  */
-record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
+record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Handler handler) {
     private static final Set<String> ON_ALL_KEYS = Set.of("scan", "keys", "dbsize", "flushdb", "flushall");
 
     /** How a command accesses data, and how it is handled between MULTI and EXEC. */
@@ -38,6 +42,56 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
         static final Keys OF_SCRIPT = new Keys(3, 3, 1);
     }
 
+    /**
+     * What a command needs before it is queued or planned. The requests that it then sends are checked again, by this node and by the node
+     * that serves them.
+     */
+    enum Rights {
+        /** A connection may send it before it has authenticated. */
+        NONE,
+        IDENTITY,
+        /** On the keys at the command's key positions. */
+        READ_KEYS,
+        WRITE_KEYS,
+        /** On all keys that start with the literal prefix of the command's pattern. */
+        READ_PATTERN,
+        READ_ALL,
+        WRITE_ALL;
+
+        static final Needs TO_READ_ALL = visitor -> visitor.readsRange(KeySpan.getDefaultInstance());
+        static final Needs TO_WRITE_ALL = visitor -> visitor.writesRange(KeySpan.getDefaultInstance());
+
+        /** The needs of a request of valid arity. {@link #NONE} declares nothing, so it must not be checked. */
+        Needs of(Keys keys, Request request) {
+            return switch (this) {
+                case NONE -> visitor -> {};
+                case IDENTITY -> Needs.of(Privilege.IDENTITY);
+                case READ_KEYS, WRITE_KEYS -> visitor -> visitKeys(keys, request, visitor);
+                case READ_PATTERN ->
+                    visitor -> visitor.readsRange(Spans.ofPrefix(new Glob(Keyspace.patternOf(request)).prefix()));
+                case READ_ALL -> TO_READ_ALL;
+                case WRITE_ALL -> TO_WRITE_ALL;
+            };
+        }
+
+        /** Only a deletion has more than {@link Commands#WORDS_MAX} words, and it checks the other keys in steps. */
+        private void visitKeys(Keys keys, Request request, Needs.Visitor visitor) {
+            if (keys.equals(Keys.NONE)) {
+                return;
+            }
+            visitor.needs(Privilege.IDENTITY); // A script may have no key.
+            int words = Math.min(request.count(), Commands.WORDS_MAX);
+            int end = keys.last() < 0 ? words : Math.min(words, keys.last() + 1);
+            for (int place = keys.first(); place < end; place += keys.step()) {
+                if (this == READ_KEYS) {
+                    visitor.reads(request.bytes(place));
+                } else {
+                    visitor.writes(request.bytes(place));
+                }
+            }
+        }
+    }
+
     /** Turns a request of valid arity into a task, or throws a {@link CommandException}. */
     @FunctionalInterface
     interface Handler {
@@ -45,21 +99,26 @@ record Command(String name, int arity, Kind kind, Keys keys, Handler handler) {
     }
 
     static Command read(String name, int arity, Keys keys, Function<Request, Task> plan) {
-        return new Command(name, arity, Kind.READ, keys, (session, request) -> plan.apply(request));
+        return new Command(name, arity, Kind.READ, keys, Rights.READ_KEYS, (session, request) -> plan.apply(request));
     }
 
     static Command write(String name, int arity, Keys keys, Function<Request, Task> plan) {
-        return new Command(name, arity, Kind.WRITE, keys, (session, request) -> plan.apply(request));
+        return new Command(name, arity, Kind.WRITE, keys, Rights.WRITE_KEYS, (session, request) -> plan.apply(request));
     }
 
     /** Its short answer is made when it is read, which may be before earlier commands are done. */
-    static Command local(String name, int arity, BiFunction<Session, Request, Reply> reply) {
+    static Command local(String name, int arity, Rights rights, BiFunction<Session, Request, Reply> reply) {
         return new Command(
-                name, arity, Kind.LOCAL, Keys.NONE, (session, request) -> Plan.of(reply.apply(session, request)));
+                name,
+                arity,
+                Kind.LOCAL,
+                Keys.NONE,
+                rights,
+                (session, request) -> Plan.of(reply.apply(session, request)));
     }
 
-    static Command alone(String name, int arity, Handler handler) {
-        return new Command(name, arity, Kind.ALONE, Keys.NONE, handler);
+    static Command alone(String name, int arity, Rights rights, Handler handler) {
+        return new Command(name, arity, Kind.ALONE, Keys.NONE, rights, handler);
     }
 
     static CommandException unknownSubcommand(Request request) {

@@ -1,11 +1,14 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,7 @@ public final class Commands {
             Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");
 
     /** An MSET of as many keys as a transaction takes. Planning a longer command would hold up the event loop. */
-    private static final int WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
+    static final int WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
 
     /** These are planned in parts, so they may be longer. */
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
@@ -40,7 +43,10 @@ public final class Commands {
                         ServerCommands.all(),
                         ClusterCommands.all(),
                         List.of(Command.alone(
-                                "command", -1, (session, request) -> Task.inTurn(() -> describe(request)))))
+                                "command",
+                                -1,
+                                Rights.IDENTITY,
+                                (session, request) -> Task.inTurn(() -> describe(request)))))
                 .flatMap(List::stream)
                 .forEach(command -> byName.put(command.name(), command));
     }
@@ -73,6 +79,11 @@ public final class Commands {
     }
 
     private static CommandException refusal(Session session, Request request, Command command) {
+        // A stranger does not even learn which commands exist.
+        if (session.caller().identity().isAnonymous() && (command == null || command.rights() != Rights.NONE)) {
+            return session.login()
+                    .refusal(command == null ? "unknown command" : command.name(), Needs.of(Privilege.IDENTITY));
+        }
         if (request.refusal() != null) {
             boolean isScript = command != null && command.keys().equals(Command.Keys.OF_SCRIPT);
             return new CommandException((isScript ? Scripts.REFUSED : "ERR ") + request.refusal());
@@ -97,7 +108,10 @@ public final class Commands {
         if (request.count() > WORDS_MAX && !DELETIONS.contains(command.name())) {
             return tooLong(request, command);
         }
-        return redirection(session, request, command);
+        CommandException denial = command.rights() == Rights.NONE
+                ? null
+                : session.login().refusal(command.name(), command.rights().of(command.keys(), request));
+        return denial != null ? denial : redirection(session, request, command);
     }
 
     private static CommandException tooLong(Request request, Command command) {

@@ -1,10 +1,14 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Implements the commands that concern only the connection, such as those that clients send on connect. */
@@ -15,12 +19,18 @@ final class ConnectionCommands {
 
     static List<Command> all() {
         return List.of(
-                Command.local("ping", -1, ConnectionCommands::ping),
-                Command.local("echo", 2, (session, request) -> new Reply.Bulk(request.bytes(1))),
-                Command.local("auth", -2, (session, request) -> authenticate(request)),
-                Command.local("select", 2, ConnectionCommands::select),
-                new Command("client", -2, Command.Kind.LOCAL, Command.Keys.NONE, ClientCommand::plan),
-                Command.alone("hello", -1, (session, request) -> Task.inTurn(() -> hello(session, request))),
+                Command.local("ping", -1, Rights.IDENTITY, ConnectionCommands::ping),
+                Command.local("echo", 2, Rights.IDENTITY, (session, request) -> new Reply.Bulk(request.bytes(1))),
+                new Command(
+                        "auth",
+                        -2,
+                        Command.Kind.LOCAL,
+                        Command.Keys.NONE,
+                        Rights.NONE,
+                        ConnectionCommands::authenticate),
+                Command.local("select", 2, Rights.IDENTITY, ConnectionCommands::select),
+                new Command("client", -2, Command.Kind.LOCAL, Command.Keys.NONE, Rights.IDENTITY, ClientCommand::plan),
+                Command.alone("hello", -1, Rights.NONE, (session, request) -> (Task.Job) () -> hello(session, request)),
                 atAnyTime("quit", -1, ConnectionCommands::quit),
                 atAnyTime("reset", 1, ConnectionCommands::reset));
     }
@@ -31,6 +41,7 @@ final class ConnectionCommands {
                 arity,
                 Command.Kind.CONTROL,
                 Command.Keys.NONE,
+                Rights.NONE,
                 (session, request) -> Task.inTurn(() -> reply.apply(session)));
     }
 
@@ -45,23 +56,18 @@ final class ConnectionCommands {
         return request.count() == 2 ? message : PONG;
     }
 
-    /** As a Redis without passwords answers: who believes that there is one is to learn better. */
-    private static Reply authenticate(Request request) {
-        if (request.count() == 2) {
-            throw new CommandException(
-                    "ERR AUTH <password> called without any password configured for the default user. Tenure has no passwords");
-        }
+    /** Over TLS it is a job, so it ends the batch: the commands before it must run as the user who sent them. */
+    private static Task authenticate(Session session, Request request) {
         if (request.count() > 3) {
             throw CommandException.syntax();
         }
-        return admit(request, 1);
-    }
-
-    private static Reply admit(Request request, int userPlace) {
-        if (!request.shown(userPlace).equals("default")) {
-            throw new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
+        String user = request.count() == 3 ? request.shown(1) : null;
+        String token = request.shown(request.count() - 1);
+        if (!session.caller().identity().usesTls()) {
+            session.login().checkWithoutTls(user, token);
+            return Plan.of(Reply.OK);
         }
-        return Reply.OK;
+        return (Task.Job) () -> session.login().authenticate(user, token).thenApply(done -> Reply.OK);
     }
 
     /** Many clients ignore the error, and would then overwrite or flush the keys of database 0. */
@@ -74,7 +80,7 @@ final class ConnectionCommands {
         return Reply.OK;
     }
 
-    private static Reply hello(Session session, Request request) {
+    private static CompletableFuture<Reply> hello(Session session, Request request) {
         long version = request.count() == 1
                 ? (session.isResp3 ? 3 : 2)
                 : Request.parseInteger(request.bytes(1))
@@ -84,15 +90,33 @@ final class ConnectionCommands {
             throw new CommandException("NOPROTO unsupported protocol version");
         }
         String name = session.state.name;
+        int userPlace = 0;
         for (int place = 2; place < request.count(); place += 2) {
             if (request.word(place).equals("auth") && place + 2 < request.count()) {
-                admit(request, ++place);
+                userPlace = ++place;
             } else if (request.word(place).equals("setname") && place + 1 < request.count()) {
                 name = ClientCommand.name(request, place + 1);
             } else {
                 throw new CommandException("ERR Syntax error in HELLO option '" + request.shown(place) + "'");
             }
         }
+        String newName = name;
+        return logIn(session, request, userPlace).thenApply(done -> greet(session, version, newName));
+    }
+
+    /** {@code userPlace} is 0 if HELLO has no AUTH option. */
+    private static CompletableFuture<Void> logIn(Session session, Request request, int userPlace) {
+        if (userPlace > 0) {
+            return session.login().authenticate(request.shown(userPlace), request.shown(userPlace + 1));
+        }
+        if (!session.login().may(Needs.of(Privilege.IDENTITY))) {
+            throw new CommandException("NOAUTH HELLO must be called with the client already authenticated;"
+                    + " send AUTH first, or HELLO <proto> AUTH <user> <token>");
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private static Reply greet(Session session, long version, String name) {
         session.state.name = name;
         session.isResp3 = version == 3;
         return Reply.map(
@@ -112,6 +136,7 @@ final class ConnectionCommands {
 
     private static Reply reset(Session session) {
         session.reset();
+        session.login().reset();
         return new Reply.Status("RESET");
     }
 }

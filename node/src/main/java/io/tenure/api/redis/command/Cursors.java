@@ -7,7 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Maps SCAN cursors, which clients expect to be numbers, to the keys at which scans resume. Only recent cursors are
- * kept. Used ones are kept separately for retries, so a long scan does not evict the cursor of a slow one.
+ * kept. Used ones are kept separately for retries, so a long scan does not evict the cursor of a slow one. A cursor works only
+ * for the user who has received it.
  */
 final class Cursors {
     private static final int OPEN_BYTES_MAX = 4 << 20;
@@ -17,18 +18,21 @@ final class Cursors {
     /** What a number of JavaScript holds. */
     private static final long NUMBER_LIMIT = 1L << 53;
 
+    private record Id(String owner, long number) {}
+
     private final Shelf open = new Shelf(OPEN_BYTES_MAX);
     private final Shelf used = new Shelf(USED_BYTES_MAX);
 
     /** Drawn, so that one of another node or an earlier start is not taken for one of these. */
-    long add(ByteString start) {
+    long add(String owner, ByteString start) {
         long cursor = ThreadLocalRandom.current().nextLong(1, NUMBER_LIMIT);
-        open.put(cursor, start);
+        open.put(new Id(owner, cursor), start);
         return cursor;
     }
 
     /** Null if it is not known. */
-    ByteString use(long cursor) {
+    ByteString use(String owner, long number) {
+        Id cursor = new Id(owner, number);
         ByteString start = open.remove(cursor);
         start = start == null ? used.remove(cursor) : start;
         if (start != null) {
@@ -38,7 +42,7 @@ final class Cursors {
     }
 
     private static final class Shelf {
-        private final Map<Long, ByteString> oldestFirst = new LinkedHashMap<>();
+        private final Map<Id, ByteString> oldestFirst = new LinkedHashMap<>();
         private final int bytesMax;
         private int bytes;
 
@@ -46,7 +50,7 @@ final class Cursors {
             this.bytesMax = bytesMax;
         }
 
-        void put(long cursor, ByteString start) {
+        void put(Id cursor, ByteString start) {
             oldestFirst.put(cursor, start);
             bytes += ENTRY_BYTES + start.size();
             while (bytes > bytesMax) {
@@ -54,7 +58,7 @@ final class Cursors {
             }
         }
 
-        ByteString remove(long cursor) {
+        ByteString remove(Id cursor) {
             ByteString start = oldestFirst.remove(cursor);
             bytes -= start == null ? 0 : ENTRY_BYTES + start.size();
             return start;

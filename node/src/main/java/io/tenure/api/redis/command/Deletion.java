@@ -1,6 +1,7 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
@@ -9,6 +10,7 @@ import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,8 +25,24 @@ final class Deletion {
         this.session = session;
     }
 
-    /** Deletes the keys, and replies with the number that existed. */
-    CompletableFuture<Reply> delete(List<ByteString> keys) {
+    /** Deletes the keys, and replies with the number that existed. If the user may not write one of them, none is deleted. */
+    CompletableFuture<Reply> run(List<ByteString> keys) {
+        if (session.login().may(Rights.TO_WRITE_ALL)) {
+            return delete(keys);
+        }
+        Iterator<ByteString> unchecked = keys.iterator();
+        return session.repeatInTurns(() -> {
+                    ByteString key = unchecked.next();
+                    CommandException refusal = session.login().refusal("del", visitor -> visitor.writes(key));
+                    if (refusal != null) {
+                        throw refusal;
+                    }
+                    return !unchecked.hasNext();
+                })
+                .thenCompose(checked -> delete(keys));
+    }
+
+    private CompletableFuture<Reply> delete(List<ByteString> keys) {
         if (keys.isEmpty()) {
             return CompletableFuture.completedFuture(
                     isCountLost ? new Reply.Failure(CommandException.LOST) : Reply.of(deleted));

@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.Outcome;
 
 /** Turns failed requests into Redis errors. */
 public final class Failures {
@@ -11,6 +12,9 @@ public final class Failures {
 
     /** The first word tells clients whether they may send it again: all but UNKNOWN mean that it is certainly not done. */
     public static CommandException of(Session session, Result.Failed failed) {
+        if (isDenied(failed)) {
+            return denied(failed.reason());
+        }
         String words = switch (failed.failure()) {
             case INVALID -> "ERR ";
             case UNKNOWN -> "UNKNOWN may or may not have taken effect; ";
@@ -25,12 +29,28 @@ public final class Failures {
         return new CommandException(words + failed.reason());
     }
 
+    /** Whether it is certainly not done, because the caller lacks a right. */
+    public static boolean isDenied(Result.Failed failed) {
+        return failed.refusal() == Outcome.DENIED && failed.failure() != Result.Failure.UNKNOWN;
+    }
+
+    /** It begins with the words of Redis. */
+    static CommandException denied(String reason) {
+        return new CommandException("NOPERM No permissions to access a key: " + reason);
+    }
+
     /** Of a transaction that only reads, and so has no effect whatever became of it. */
     public static CommandException ofRead(Session session, Result.Failed failed) {
         return failed.failure() == Result.Failure.UNKNOWN
                 ? of(
                         session,
-                        new Result.Failed(Result.Failure.NOT_DONE, failed.node(), failed.term(), failed.reason(), null))
+                        new Result.Failed(
+                                Result.Failure.NOT_DONE,
+                                failed.node(),
+                                failed.term(),
+                                failed.reason(),
+                                null,
+                                failed.refusal() == Outcome.DENIED ? Outcome.DENIED : Outcome.OUTCOME_UNSPECIFIED))
                 : of(session, failed);
     }
 

@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Keys;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -23,9 +24,9 @@ final class KeyCommands {
         return List.of(
                 Command.read("exists", -2, Keys.ALL, KeyCommands::exists),
                 Command.read("type", 2, Keys.FIRST, KeyCommands::type),
-                new Command("del", -2, Command.Kind.WRITE, Keys.ALL, KeyCommands::delete),
-                new Command("unlink", -2, Command.Kind.WRITE, Keys.ALL, KeyCommands::delete),
-                new Command("delex", -2, Command.Kind.WRITE, Keys.FIRST, KeyCommands::deleteIf),
+                new Command("del", -2, Command.Kind.WRITE, Keys.ALL, Rights.WRITE_KEYS, KeyCommands::delete),
+                new Command("unlink", -2, Command.Kind.WRITE, Keys.ALL, Rights.WRITE_KEYS, KeyCommands::delete),
+                new Command("delex", -2, Command.Kind.WRITE, Keys.FIRST, Rights.WRITE_KEYS, KeyCommands::deleteIf),
                 Command.write("delifeq", 3, Keys.FIRST, request -> deleteIfValue(request.bytes(1), request.bytes(2))),
                 Command.write("expire", -3, Keys.FIRST, request -> expire(request, Expiration.EX)),
                 Command.write("pexpire", -3, Keys.FIRST, request -> expire(request, Expiration.PX)),
@@ -72,7 +73,7 @@ final class KeyCommands {
     }
 
     private static Task.Job deleteInParts(Session session, List<ByteString> keys) {
-        return () -> new Deletion(session).delete(keys);
+        return () -> new Deletion(session).run(keys);
     }
 
     private static Task deleteIf(Session session, Request request) {

@@ -1,6 +1,7 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -29,11 +30,11 @@ final class Keyspace {
 
     List<Command> all() {
         return List.of(
-                Command.alone("scan", -2, this::scan),
-                Command.alone("keys", 2, (session, request) -> keys(session, request.bytes(1))),
-                Command.alone("dbsize", 1, (session, request) -> size(session)),
-                Command.alone("flushdb", -1, Keyspace::flush),
-                Command.alone("flushall", -1, Keyspace::flush));
+                Command.alone("scan", -2, Rights.READ_PATTERN, this::scan),
+                Command.alone("keys", 2, Rights.READ_PATTERN, (session, request) -> keys(session, patternOf(request))),
+                Command.alone("dbsize", 1, Rights.READ_ALL, (session, request) -> size(session)),
+                Command.alone("flushdb", -1, Rights.WRITE_ALL, Keyspace::flush),
+                Command.alone("flushall", -1, Rights.WRITE_ALL, Keyspace::flush));
     }
 
     /** One consistent page of keys. {@code rest} is the key range that remains, or null. */
@@ -88,13 +89,24 @@ final class Keyspace {
         return () -> page(session, KeySpan.getDefaultInstance(), 0).thenApply(page -> Reply.of(page.count()));
     }
 
-    private Task scan(Session session, Request request) {
+    /** The pattern of KEYS, or the last one of SCAN. */
+    static ByteString patternOf(Request request) {
+        if (request.word(0).equals("keys")) {
+            return request.bytes(1);
+        }
         ByteString pattern = ANY;
+        for (int place = 2; place + 1 < request.count(); place += 2) {
+            pattern = request.word(place).equals("match") ? request.bytes(place + 1) : pattern;
+        }
+        return pattern;
+    }
+
+    private Task scan(Session session, Request request) {
         long count = COUNT_DEFAULT;
         boolean ofStrings = true;
         for (int place = 2; place < request.count(); place += 2) {
             switch (place + 1 < request.count() ? request.word(place) : "") {
-                case "match" -> pattern = request.bytes(place + 1);
+                case "match" -> {}
                 case "count" -> count = request.integer(place + 1);
                 case "type" -> ofStrings = request.word(place + 1).equals("string");
                 default -> throw CommandException.syntax();
@@ -103,8 +115,9 @@ final class Keyspace {
         if (count < 1) {
             throw CommandException.syntax();
         }
-        Glob glob = new Glob(pattern);
-        KeySpan span = from(request, Spans.ofPrefix(glob.prefix()));
+        Glob glob = new Glob(patternOf(request));
+        String owner = session.login().owner();
+        KeySpan span = from(owner, request, Spans.ofPrefix(glob.prefix()));
         int limit = (int) Math.min(count, Limits.KEYS_A_REQUEST_MAX);
         if (!ofStrings || span == null) {
             return Plan.of(scanned(0, List.of()));
@@ -116,19 +129,19 @@ final class Keyspace {
                             .thenApply(found -> scanned(
                                     page.rest() == null
                                             ? 0
-                                            : cursors.add(page.rest().getStart()),
+                                            : cursors.add(owner, page.rest().getStart()),
                                     found)));
         };
     }
 
     /** The part of the key range after the cursor, or null. The pattern may have changed since the last call. */
-    private KeySpan from(Request request, KeySpan span) {
+    private KeySpan from(String owner, Request request, KeySpan span) {
         long cursor =
                 Request.parseInteger(request.bytes(1)).orElseThrow(() -> new CommandException("ERR invalid cursor"));
-        ByteString start = cursor == 0 ? span.getStart() : cursors.use(cursor);
+        ByteString start = cursor == 0 ? span.getStart() : cursors.use(owner, cursor);
         if (start == null) {
             throw new CommandException(
-                    "ERR invalid cursor: it belongs to another node, or has expired; restart the scan with cursor 0");
+                    "ERR invalid cursor: it belongs to another node or user, or has expired; restart the scan with cursor 0");
         }
         Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
         if (span.hasEnd() && order.compare(start, span.getEnd()) >= 0) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.api.redis.command.Command.Keys;
 import io.tenure.api.redis.command.Command.Kind;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -61,27 +62,34 @@ public final class Multi {
                         1,
                         Kind.CONTROL,
                         Keys.NONE,
+                        Rights.IDENTITY,
                         (session, request) -> session.multi().open()),
                 new Command(
                         "exec",
                         1,
                         Kind.CONTROL,
                         Keys.NONE,
+                        Rights.IDENTITY,
                         (session, request) -> session.multi().execute()),
                 new Command(
                         "discard",
                         1,
                         Kind.CONTROL,
                         Keys.NONE,
+                        Rights.IDENTITY,
                         (session, request) -> session.multi().discard()),
                 new Command(
                         "watch",
                         -2,
                         Kind.CONTROL,
                         Keys.ALL,
+                        Rights.READ_KEYS,
                         (session, request) -> session.multi().watch(request)),
                 Command.local(
-                        "unwatch", 1, (session, request) -> session.multi().unwatch()));
+                        "unwatch",
+                        1,
+                        Rights.IDENTITY,
+                        (session, request) -> session.multi().unwatch()));
     }
 
     public boolean isOpen() {

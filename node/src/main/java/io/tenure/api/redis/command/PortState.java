@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.forward.CatchUp;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.transport.client.ClientServerLimits;
@@ -23,6 +24,7 @@ public final class PortState {
     private final Topology topology;
     private final Commands commands = new Commands();
     private final LoadedScripts scripts = new LoadedScripts();
+    private final CatchUp catchUp;
     private final long startNanos;
 
     /**
@@ -36,6 +38,7 @@ public final class PortState {
         this.limits = limits;
         this.isCluster = isCluster;
         topology = new Topology(node, isCluster, advertised);
+        catchUp = new CatchUp(node.network(), node.gateway());
         startNanos = node.network().clock().nanoTime();
     }
 
@@ -43,6 +46,10 @@ public final class PortState {
     public boolean admit(Session session) {
         sessions.add(session);
         return sessions.size() <= limits.clients().connectionsMax();
+    }
+
+    CatchUp catchUp() {
+        return catchUp;
     }
 
     public ClientServerLimits clientLimits() {

@@ -5,6 +5,7 @@ import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.model.NodeStatus;
+import io.tenure.security.Access;
 import io.tenure.transport.Network;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -20,6 +21,7 @@ public record RedisNode(
         Network network,
         ClusterView cluster,
         ClientGateway gateway,
+        Access access,
         Forwarder forwarder,
         Supplier<NodeStatus> status,
         IntFunction<RedisAddresses> peers,

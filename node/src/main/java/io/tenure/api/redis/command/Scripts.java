@@ -3,6 +3,7 @@ package io.tenure.api.redis.command;
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Keys;
 import io.tenure.api.redis.command.Command.Kind;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -74,15 +75,20 @@ final class Scripts {
                         -3,
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
-                        (session, request) ->
-                                plan(session.state.scripts.get(load(session, request.array(1))), request)),
+                        Rights.WRITE_KEYS,
+                        (session, request) -> plan(find(session, load(session, request.array(1))), request)),
                 new Command(
                         "evalsha",
                         -3,
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
-                        (session, request) -> plan(session.state.scripts.get(request.word(1)), request)),
-                Command.local("script", -2, this::script));
+                        Rights.WRITE_KEYS,
+                        (session, request) -> plan(find(session, request.word(1)), request)),
+                Command.local("script", -2, Rights.IDENTITY, this::script));
+    }
+
+    private static Script find(Session session, String digest) {
+        return session.state.scripts.get(session.login().owner(), digest);
     }
 
     /** Returns its digest. */
@@ -94,7 +100,7 @@ final class Scripts {
             throw new CommandException(UNKNOWN);
         }
         String digest = Sha1.of(text);
-        session.state.scripts.put(digest, script);
+        session.state.scripts.put(session.login().owner(), digest, script);
         return digest;
     }
 
@@ -107,14 +113,14 @@ final class Scripts {
             case "exists" -> {
                 Command.requireCount(request, 3, Integer.MAX_VALUE);
                 yield new Reply.Array(IntStream.range(2, request.count())
-                        .mapToObj(place -> Reply.of(session.state.scripts.get(request.word(place)) != null))
+                        .mapToObj(place -> Reply.of(find(session, request.word(place)) != null))
                         .toList());
             }
             case "flush" -> {
                 if (!request.endsWithFlushMode(2)) {
                     throw new CommandException("ERR SCRIPT FLUSH takes only the option SYNC or ASYNC");
                 }
-                session.state.scripts.flush();
+                session.state.scripts.flush(session.login().owner());
                 yield Reply.OK;
             }
             default -> throw Command.unknownSubcommand(request);

@@ -1,11 +1,14 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.raft.MemoryUse;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -33,11 +36,11 @@ final class ServerCommands {
 
     static List<Command> all() {
         return List.of(
-                Command.local("info", -1, ServerCommands::info),
-                Command.local("config", -2, ServerCommands::config),
-                Command.local("time", 1, (session, request) -> time()),
-                Command.local("role", 1, (session, request) -> role(session.port())),
-                Command.alone("wait", 3, ReplicaWait::plan));
+                Command.local("info", -1, Rights.IDENTITY, ServerCommands::info),
+                Command.local("config", -2, Rights.IDENTITY, ServerCommands::config),
+                Command.local("time", 1, Rights.IDENTITY, (session, request) -> time()),
+                Command.local("role", 1, Rights.IDENTITY, (session, request) -> role(session.port())),
+                Command.alone("wait", 3, Rights.IDENTITY, ReplicaWait::plan));
     }
 
     private static Reply time() {
@@ -85,11 +88,23 @@ final class ServerCommands {
         Set<String> asked =
                 IntStream.range(1, request.count()).mapToObj(request::word).collect(Collectors.toSet());
         boolean wantsAll = asked.isEmpty() || !Collections.disjoint(asked, ALL_SECTIONS);
-        return Reply.text(sections(session.port()).entrySet().stream()
+        return Reply.text(visibleSections(session).entrySet().stream()
                 .filter(section -> wantsAll || asked.contains(section.getKey().toLowerCase(Locale.ROOT)))
                 .map(section -> "# " + section.getKey() + "\r\n"
                         + section.getValue().stream().map(line -> line + "\r\n").collect(Collectors.joining()))
                 .collect(Collectors.joining("\r\n")));
+    }
+
+    /** Clients send INFO when they connect, so what a user may not see is left out rather than refused. */
+    private static Map<String, List<String>> visibleSections(Session session) {
+        Map<String, List<String>> sections = sections(session.port());
+        if (!session.login().may(Needs.of(Privilege.MONITOR))) {
+            List.of("Clients", "Memory", "Stats").forEach(name -> sections.put(name, List.of()));
+        }
+        if (!session.login().may(Rights.TO_READ_ALL)) {
+            sections.put("Keyspace", List.of());
+        }
+        return sections;
     }
 
     private static Map<String, List<String>> sections(PortState port) {

@@ -6,7 +6,6 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Caller;
-import io.tenure.security.Identity;
 import io.tenure.transport.ClientTurns;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,7 @@ public final class Session {
 
     private final PortState port;
     private final long id;
-    private final Caller caller;
+    private final Login login;
     private final long sinceMillis = System.currentTimeMillis();
     private final Multi multi = new Multi(this);
 
@@ -56,7 +55,7 @@ public final class Session {
     public Session(PortState port, long id, String remoteAddress) {
         this.port = port;
         this.id = id;
-        caller = new Caller(Caller.Port.REDIS, remoteAddress, Identity.UNSECURED);
+        login = new Login(this, remoteAddress);
         state = new ClientState(port.scripts());
     }
 
@@ -65,11 +64,15 @@ public final class Session {
     }
 
     public Forwarder.Proxy forwarder() {
-        return port.node().forwarder().onBehalfOf(caller);
+        return port.node().forwarder().onBehalfOf(caller());
     }
 
     public Caller caller() {
-        return caller;
+        return login.caller();
+    }
+
+    public Login login() {
+        return login;
     }
 
     long id() {
@@ -223,6 +226,7 @@ public final class Session {
     public void onClosed() {
         isClosed = true;
         port.sessions.remove(this);
+        login.onClosed();
     }
 
     public boolean isClosed() {
@@ -245,14 +249,15 @@ public final class Session {
     String describe() {
         HostPort own = port.topology().ownAddress();
         String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");
-        return "id=" + id + " addr=" + caller.address() + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
+        return "id=" + id + " addr=" + caller().address() + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
                 + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 sub=" + channels.size() + " psub="
                 + patterns.size()
                 + " ssub=0 multi=" + (multi.isOpen() ? multi.queuedCommands() : -1) + " qbuf=" + memory.inputBytes()
                 + " qbuf-free=0 argv-mem=0 multi-mem=" + multi.heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="
                 + memory.outputBytes()
-                + " tot-mem=" + memory.totalBytes() + " events=r cmd=" + lastCommand + " user=default redir=-1 resp="
+                + " tot-mem=" + memory.totalBytes() + " events=r cmd=" + lastCommand + " user=" + login.userName()
+                + " redir=-1 resp="
                 + (isResp3 ? 3 : 2)
                 + " lib-name=" + state.libraryName + " lib-ver=" + state.libraryVersion + "\n";
     }

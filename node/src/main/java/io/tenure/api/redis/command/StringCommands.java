@@ -2,10 +2,12 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Keys;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.Decimals;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.StepReply;
@@ -41,7 +43,13 @@ final class StringCommands {
                 Command.write("setex", 4, Keys.FIRST, request -> setExpiring(request, Expiration.EX)),
                 Command.write("psetex", 4, Keys.FIRST, request -> setExpiring(request, Expiration.PX)),
                 Command.write("mset", -3, Keys.PAIRS, StringCommands::setMany),
-                Command.write("msetnx", -3, Keys.PAIRS, StringCommands::setManyIfAbsent),
+                new Command(
+                        "msetnx",
+                        -3,
+                        Command.Kind.WRITE,
+                        Keys.PAIRS,
+                        Rights.WRITE_KEYS,
+                        StringCommands::setManyIfAbsent),
                 Command.write(
                         "getset", 3, Keys.FIRST, request -> telling(Steps.set(request.bytes(1), request.bytes(2)))),
                 Command.write("getdel", 2, Keys.FIRST, request -> telling(Steps.of(StepKind.DELETE, request.bytes(1)))),
@@ -150,16 +158,27 @@ final class StringCommands {
     }
 
     /** Not by conditions of the whole transaction, which would judge before the earlier commands of a MULTI, and fail them all. */
-    private static Plan setManyIfAbsent(Request request) {
-        KeyStep.Builder raise = Steps.set(FLAG, ByteString.EMPTY);
+    private static Plan setManyIfAbsent(Session session, Request request) {
+        ByteString flag = flagFor(session, request);
+        KeyStep.Builder raise = Steps.set(flag, ByteString.EMPTY);
         List<KeyStep> steps = new ArrayList<>();
         for (KeyStep.Builder pair : pairs(request)) {
             raise.addConditions(Steps.when(pair.getKey()).setPresent(false));
-            steps.add(pair.addConditions(Steps.when(FLAG).setPresent(true)).build());
+            steps.add(pair.addConditions(Steps.when(flag).setPresent(true)).build());
         }
         steps.add(0, raise.build());
-        steps.add(Steps.of(StepKind.DELETE, FLAG).build());
+        steps.add(Steps.of(StepKind.DELETE, flag).build());
         return Plan.of(steps, results -> Reply.of(results.changed(0)));
+    }
+
+    /** Rights go by prefix, so a user who may write the first key may also write every key that starts with it. */
+    private static ByteString flagFor(Session session, Request request) {
+        if (session.login().may(Rights.TO_WRITE_ALL)) {
+            return FLAG;
+        }
+        ByteString key = request.bytes(1);
+        return key.substring(0, Math.min(key.size(), Limits.KEY_BYTES_MAX - FLAG.size()))
+                .concat(FLAG);
     }
 
     private static Plan getAndExpire(Request request) {

@@ -1,6 +1,7 @@
 package io.tenure.api.redis.command;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -35,6 +36,7 @@ final class Subscriptions {
         return Command.alone(
                 name,
                 arity,
+                Rights.IDENTITY,
                 (session, request) -> Task.inTurn(() -> kept.apply(session).change(session, request)));
     }
 

@@ -1,5 +1,7 @@
 package io.tenure.api.redis.resp;
 
+import io.tenure.protocol.tls.Tokens;
+
 /** Ends a command with an error reply, worded as in Redis where possible. The connection stays open. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -9,8 +11,9 @@ public final class CommandException extends RuntimeException {
 
     public static final String NO_INTEGER = "ERR value is not an integer or out of range";
 
+    /** Errors quote arguments and end up in the logs of clients, so a misplaced token is hidden. */
     public CommandException(String text) {
-        super(text, null, false, false);
+        super(Tokens.redact(text), null, false, false);
     }
 
     public static CommandException syntax() {

@@ -1,0 +1,86 @@
+package io.tenure.api.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpMethod;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The paths of the HTTP port, and the rights that each needs. */
+enum Route {
+    INDEX("/"),
+    METRICS("/metrics"),
+    LIVE("/livez"),
+    READY("/readyz"),
+    LEADER("/leader"),
+    STATUS("/status"),
+    LIST("/keys"),
+    KEY("/keys/KEY"),
+    WATCH("/watch"),
+    /** Any other path. */
+    UNKNOWN("(unknown path)");
+
+    private static final String KEY_PREFIX = "/keys/";
+    private static final List<Route> ALL = List.of(values());
+
+    /** The paths to show to a user. */
+    static final String PATHS = Stream.of(values())
+            .filter(route -> route != INDEX && route != UNKNOWN)
+            .map(Route::path)
+            .collect(Collectors.joining(" "));
+
+    private final String path;
+
+    Route(String path) {
+        this.path = path;
+    }
+
+    static Route of(Request request) {
+        if (request.path().startsWith(KEY_PREFIX)) {
+            return KEY;
+        }
+        for (Route route : ALL) {
+            if (route.path.equals(request.path())) {
+                return route;
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** The key of a request for {@link #KEY}. */
+    static ByteString keyOf(Request request) {
+        return Request.bytes(request.path().substring(KEY_PREFIX.length()));
+    }
+
+    String path() {
+        return path;
+    }
+
+    /** Health checks need no identity, and never wait behind other requests. */
+    boolean isHealthCheck() {
+        return this == LIVE || this == READY || this == LEADER;
+    }
+
+    /** These requests are served even when the port is full. */
+    boolean isMonitoring() {
+        return isHealthCheck() || this == STATUS || this == METRICS;
+    }
+
+    /**
+     * The switch has no default, so a new route does not compile until it declares its needs. Listing them throws an
+     * {@link HttpException} if the key range is invalid.
+     */
+    Needs needs(Request request) {
+        return switch (this) {
+            case INDEX, UNKNOWN, LIVE, READY, LEADER -> Needs.of(Privilege.IDENTITY);
+            case METRICS, STATUS -> Needs.of(Privilege.MONITOR);
+            case LIST, WATCH -> visitor -> visitor.readsRange(request.span());
+            case KEY ->
+                request.method().equals(HttpMethod.PUT) || request.method().equals(HttpMethod.DELETE)
+                        ? visitor -> visitor.writes(keyOf(request))
+                        : visitor -> visitor.reads(keyOf(request));
+        };
+    }
+}
