@@ -22,7 +22,7 @@ members:
 # Use 0.0.0.0 behind NAT or in a container.
 # bindAddress: 127.0.0.1
 
-# Ports for Redis clients (docs/redis.md). Each is off unless it is set. There is no authentication: anyone who can connect can write.
+# Ports for Redis clients (docs/redis.md). Each is off unless it is set. Without `security`, anyone who can connect can write.
 redis:
   port: 7260                       # For ordinary clients. The node forwards commands to the leader.
   clusterPort: 7270                # For Redis Cluster clients. The node redirects them to the leader.
@@ -31,11 +31,25 @@ redis:
 #   timeoutMillis: 1500            # A command fails after this time. Keep it below your clients' timeout.
 #   readOnlyStalenessMillis: 0     # How stale a GET may be after READONLY. With 0, it is linearizable.
 
-# The port for metrics, health checks and the key API (docs/http.md). It is off unless it is set, and it has no authentication either.
+# The port for metrics, health checks and the key API (docs/http.md). It is off unless it is set.
 http:
   port: 7280
   optional: true
 #   bindAddress: 127.0.0.1
+
+# Without `security`, the ports have no TLS and no authentication, and the node warns if one listens beyond loopback.
+# `none` turns off that warning.
+# security: none
+#
+# To use TLS on all ports and make clients authenticate (docs/security.md), write this instead. Paths start at the directory of this file.
+#   > security:
+#   >   ca: ca.pem                   # The trusted CAs.
+#   >   certificate: node0.pem       # This node's certificate.
+#   >   key: node0.key               # Its key, unencrypted and in PKCS#8.
+#   >   realm: local                 # The name in all certificates of the cluster. By default, it is the clusterId.
+#   >   stage: require               # A running cluster moves to TLS through accept, connect and require.
+#   >   openMetrics: false           # With true, /metrics needs no certificate or token.
+#   >   reloadMillis: 30000          # How often the three files are read again.
 
 # The node keeps its data in logs_node_<nodeId> inside this directory. A relative path starts at the working directory.
 dataDir: assignment
@@ -77,6 +91,7 @@ profile: lan
 #   dumpLinesPerSecond: 2000       # The rate limit for lines about log entries and requests. Other lines are not limited.
 #   fileBytesMax: 64 MiB           # At this size, dump.txt is rotated to dump.1.txt.
 #   filesKept: 2                   # The number of rotated files to keep.
+#   values: true                   # Whether values are shown. With `security`, the default is false.
 
 # limits:
 #   keyBytesMax: 4096                  # The maximum key size. It cannot be raised.

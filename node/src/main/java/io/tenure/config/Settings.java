@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * @param strictLease whether the leader refuses both reads and writes without a lease
  * @param clockDriftMax the largest error of a clock's rate, as a fraction (docs/internals/lease.md, 1.1)
  * @param formatMax the highest format of log and snapshots to which the cluster may upgrade
+ * @param security empty if the node has no TLS and no users
+ * @param declinesSecurity whether the file says {@code security: none}, so that the node need not warn
+ * @param dumpsValues whether {@code dump.txt} shows values ({@code dump.values})
  */
 public record Settings(
         SettingsSource source,
@@ -51,7 +54,10 @@ public record Settings(
         SettingsPlacement placement,
         SettingsRedis redis,
         SettingsHttp http,
+        Optional<SettingsSecurity> security,
+        boolean declinesSecurity,
         Dump dump,
+        boolean dumpsValues,
         LogLevel logLevel) {
 
     /**
@@ -227,6 +233,11 @@ public record Settings(
         return source.refuse(key, address.toString(), reason, "an address of this machine and a free port");
     }
 
+    /** Complains of the certificate files; {@code problem} names the file, the cause and the remedy. */
+    public SettingsException unusableCertificates(String problem) {
+        return new SettingsException(source.locate("security") + ": security: " + problem);
+    }
+
     /** The founding configuration of these nodes, with the addresses of those that the settings list. */
     public Configuration founding(List<Integer> founders) {
         return Configuration.founding(founders.stream()
@@ -273,11 +284,14 @@ public record Settings(
         if (hasRedisOrHttp()) {
             text.append(redis.summary()).append(", ").append(http.summary()).append('\n');
         }
+        security.ifPresent(tls -> text.append(tls.summary()).append('\n'));
         text.append(timingSummary()).append("\n");
         text.append("threading " + lower(threading) + ", log level " + lower(logLevel)
                 + (formatMax < Format.LATEST ? ", no upgrade beyond format " + formatMax : "") + "\n");
         text.append(placement.summary(members)).append('\n');
-        text.append(dump.summary()).append('\n');
+        text.append(dump.summary())
+                .append(dump.enabled() && !dumpsValues ? ", without values" : "")
+                .append('\n');
         text.append(snapshots.summary()).append('\n');
         text.append(scrub.summary()).append('\n').append(limits.summary());
         return text.toString();

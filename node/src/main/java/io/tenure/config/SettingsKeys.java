@@ -30,6 +30,7 @@ public final class SettingsKeys {
             "placement",
             "redis",
             "http",
+            "security",
             "dump",
             "logLevel");
 
@@ -47,7 +48,9 @@ public final class SettingsKeys {
 
     static final List<String> REDIS = componentsOf(SettingsRedis.class);
     static final List<String> HTTP = componentsOf(SettingsHttp.class);
-    static final List<String> DUMP = componentsOf(Settings.Dump.class);
+    static final List<String> SECURITY = componentsOf(SettingsSecurity.class);
+    static final List<String> DUMP = Stream.concat(componentsOf(Settings.Dump.class).stream(), Stream.of("values"))
+            .toList();
 
     private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(
             "",
@@ -66,6 +69,8 @@ public final class SettingsKeys {
             REDIS,
             "http.",
             HTTP,
+            "security.",
+            SECURITY,
             "electionTimeoutMillis.",
             RANGE));
 

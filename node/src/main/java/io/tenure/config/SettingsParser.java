@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -88,13 +89,15 @@ final class SettingsParser {
         String clusterId =
                 top.matching("clusterId", true, CLUSTER_ID, "1..64 letters, digits, dots, dashes, underscores");
         List<Member> members = readMembers.get();
-        String dataDir = SettingsDataDir.read(top);
+        String dataDir = SettingsPaths.dataDir(top);
         Profile profile = top.choice("profile", Profile.LAN);
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
         Timing timing = durations.timing();
         SettingsPorts ports = new SettingsPorts(
                 members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
+        Optional<SettingsSecurity> security = SettingsSecurity.read(top, clusterId);
+        SettingsSection dump = top.section("dump", SettingsKeys.DUMP);
         return new Settings(
                 top.source(),
                 nodeId,
@@ -118,7 +121,10 @@ final class SettingsParser {
                         timing.electionTimeoutMaxMillis()),
                 SettingsRedis.read(top.section("redis", SettingsKeys.REDIS), ports),
                 SettingsHttp.read(top.section("http", SettingsKeys.HTTP), ports),
-                dump(top.section("dump", SettingsKeys.DUMP)),
+                security,
+                top.isWord("security", SettingsSecurity.NONE),
+                dump(dump),
+                dump.bool("values", security.isEmpty()),
                 top.choice("logLevel", LogLevel.INFO));
     }
 

@@ -75,8 +75,23 @@ final class SettingsSection {
         return mapping.fields().containsKey(key);
     }
 
+    /** Whether the value is this word, in letters of any size. */
+    boolean isWord(String key, String word) {
+        return has(key) && shown(mapping.fields().get(key)).equalsIgnoreCase(word);
+    }
+
+    /** Whether the value is a text that has this part. */
+    boolean contains(String key, String part) {
+        return has(key) && shown(mapping.fields().get(key)).contains(part);
+    }
+
     /** A group nested under {@code key}; an empty one if there is none. */
     SettingsSection section(String key, List<String> known) {
+        return section(key, known, "");
+    }
+
+    /** The same; {@code alternatives} precedes the keys in the list of what is allowed. */
+    SettingsSection section(String key, List<String> known, String alternatives) {
         Field field = mapping.fields().get(key);
         String inner = prefix + key + ".";
         if (field == null) {
@@ -85,7 +100,7 @@ final class SettingsSection {
         if (field.value() instanceof Mapping group) {
             return new SettingsSection(source, inner, group, known);
         }
-        throw refuse(key, shown(field), "not a group of settings", String.join(", ", known));
+        throw refuse(key, shown(field), "not a group of settings", alternatives + String.join(", ", known));
     }
 
     /** The groups listed under {@code key}, which must be there. */

@@ -21,6 +21,11 @@ public final class SettingsSource {
         lines.put(key, line);
     }
 
+    /** The file and the line of a key, such as {@code node0.yaml:7}. */
+    String locate(String key) {
+        return fileName + ":" + lines.getOrDefault(key, 1);
+    }
+
     /** Complains of the value of a key; {@code why} may be null where it goes without saying. */
     public SettingsException refuse(String key, String value, String why, String allowed) {
         String what = key + ": " + SettingsException.quote(value) + " is not allowed" + (why == null ? "" : ": " + why);

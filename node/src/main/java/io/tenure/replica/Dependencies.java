@@ -10,8 +10,10 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Parameters;
 import io.tenure.stage.Clock;
 import io.tenure.storage.disk.Disk;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,7 +30,16 @@ public record Dependencies(
         Bounds bounds,
         Links links,
         Consumer<Runnable> afterDisk,
-        Executor background) {
+        Executor background,
+        Tls tls) {
+    /**
+     * What the replica must know of the process's TLS.
+     *
+     * @param dialsTls whether nobody can read its messages to peers on their way
+     * @param statusNumbers what to add to the numbers in the status, by name; any thread may call them
+     */
+    public record Tls(boolean dialsTls, Map<String, LongSupplier> statusNumbers) {}
+
     /**
      * Limits that are not settings.
      *
@@ -41,6 +52,18 @@ public record Dependencies(
         public Bounds(MemoryBounds memory) {
             this(SettingsTiming.LEASE_MILLIS_MAX, Parameters.SENT_MAX, memory);
         }
+    }
+
+    /** For a replica whose messages never leave the process. */
+    public Dependencies(
+            Disk disk,
+            Clock clock,
+            RandomGenerator random,
+            Bounds bounds,
+            Links links,
+            Consumer<Runnable> afterDisk,
+            Executor background) {
+        this(disk, clock, random, bounds, links, afterDisk, background, new Tls(true, Map.of()));
     }
 
     /** For a replica that runs on one thread, without a memory limit. */

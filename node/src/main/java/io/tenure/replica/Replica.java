@@ -93,7 +93,7 @@ public final class Replica {
                 new Inbox<>(RaftQueues.MEMBER_CALLS_MAX, wakeups.raft));
         raftAgent = newRaftAgent(
                 settings, dependencies, new RaftQueues(peers, sender, events, clients, storage.queues, batches));
-        gateway = newGateway(settings, dependencies.clock(), clients, sender);
+        gateway = newGateway(settings, dependencies, clients, sender);
     }
 
     private RaftAgent newRaftAgent(Settings settings, Dependencies dependencies, RaftQueues queues) {
@@ -137,16 +137,23 @@ public final class Replica {
         return new AdminRequests(
                 raft,
                 new MemberRequests(raft, upgrade, dependencies.random()),
-                new UserRequests(raft, lines, upgrade, dependencies.clock(), true));
+                new UserRequests(
+                        raft,
+                        lines,
+                        upgrade,
+                        dependencies.clock(),
+                        dependencies.tls().dialsTls()));
     }
 
-    private ClientGateway newGateway(Settings settings, Clock clock, ClientQueues queues, PeerSender sender) {
+    private ClientGateway newGateway(
+            Settings settings, Dependencies dependencies, ClientQueues queues, PeerSender sender) {
+        Clock clock = dependencies.clock();
         SettingsLimits limits = settings.limits();
         return new ClientGateway(
                 cluster,
                 clock,
                 queues,
-                new ReplicaView(store(), published, settings.clockDriftMax(), sender::refusal, metrics()),
+                new ReplicaView(store(), published, settings.clockDriftMax(), sender::refusal, metrics(dependencies)),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),
@@ -158,8 +165,9 @@ public final class Replica {
     }
 
     /** The values that {@code kv status -o json} reports in addition to those of the core. */
-    private SortedMap<String, LongSupplier> metrics() {
-        SortedMap<String, LongSupplier> metrics = new TreeMap<>();
+    private SortedMap<String, LongSupplier> metrics(Dependencies dependencies) {
+        SortedMap<String, LongSupplier> metrics =
+                new TreeMap<>(dependencies.tls().statusNumbers());
         StateMachine store = store();
         metrics.put("dataBytes", store::dataBytes);
         metrics.put("dataBytesMax", store::dataBytesMax);

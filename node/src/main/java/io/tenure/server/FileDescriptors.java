@@ -33,6 +33,7 @@ final class FileDescriptors {
         // The other listeners refuse, too, and have this node connect to the members' client ports.
         long taken = unix.getOpenFileDescriptorCount() + (listeners - 1L) * (ClientServerLimits.REFUSALS_MAX + members);
         taken += settings.http().bind().isPresent() ? HttpPort.SPARE_CONNECTIONS - ClientServerLimits.REFUSALS_MAX : 0;
+        taken += settings.security().isPresent() ? PeerServer.TLS_HANDSHAKES_MAX : 0;
         long most = Math.max(
                 1, connectionsMax(wanted * listeners, members, unix.getMaxFileDescriptorCount(), taken) / listeners);
         if (most < wanted && tells) {

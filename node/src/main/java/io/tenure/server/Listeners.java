@@ -109,12 +109,12 @@ final class Listeners {
                         .orElse(null)));
         openPeerPort();
         ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
-        openRequired(settings.clientBind(), server::open);
+        openRequired(settings.clientBind(), "client port", server::open);
         clients = server;
     }
 
     void openPeerPort() {
-        openRequired(settings.peerBind(), peers::open);
+        openRequired(settings.peerBind(), "peer port", peers::open);
     }
 
     void connectToPeers() {
@@ -177,12 +177,13 @@ final class Listeners {
                 settings.limits().valueBytesMax());
     }
 
-    private void openRequired(HostPort address, Port port) {
+    private void openRequired(HostPort address, String name, Port port) {
         try {
             port.open(address);
         } catch (BindException e) {
             throw AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
         }
+        warnIfUnprotected(settings, address, name);
     }
 
     /**
@@ -208,15 +209,27 @@ final class Listeners {
                                     "an address of this machine and a free port"),
                     address);
         }
-        if (isLoopback(address)) {
+        if (!warnIfUnprotected(settings, address, key)) {
             LOGGER.info("listens on {} ({})", address, key);
-        } else {
-            LOGGER.warn(
-                    "listens on {} ({}) without passwords or TLS: anyone who can"
-                            + " reach this port can read, write and delete every key",
-                    address,
-                    key);
         }
+        return true;
+    }
+
+    /** Returns whether it has warned. */
+    private static boolean warnIfUnprotected(Settings settings, HostPort address, String port) {
+        boolean acceptsPlaintext = settings.security()
+                .map(security -> security.stage().acceptsPlaintext())
+                .orElse(!settings.declinesSecurity());
+        if (!acceptsPlaintext || isLoopback(address)) {
+            return false;
+        }
+        LOGGER.warn(
+                "listens on {} ({}) without passwords or TLS: anyone who can reach this port can read, write and delete every key. {}",
+                address,
+                port,
+                settings.security().isPresent()
+                        ? "This ends with security.stage: require"
+                        : "To protect it, see docs/security.md. If your network protects it, set \"security: none\" to turn off this warning");
         return true;
     }
 

@@ -49,7 +49,9 @@ final class ReplicaHost implements AutoCloseable {
     record Open(Replica replica, ReplicaBridge serving) {}
 
     private final Settings settings;
+    private final NodeSecurity security;
     private final ProcessResources process;
+    private final Network network;
     private final LatencyHistogram fsyncTimes;
     private final Consumer<Throwable> onFailure;
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -66,13 +68,19 @@ final class ReplicaHost implements AutoCloseable {
 
     /** {@code onFailure} is called on any thread, with the first cause that stops a stage and with every disk failure. */
     ReplicaHost(
-            Settings settings, ProcessResources process, LatencyHistogram fsyncTimes, Consumer<Throwable> onFailure) {
+            Settings settings,
+            NodeSecurity security,
+            ProcessResources process,
+            LatencyHistogram fsyncTimes,
+            Consumer<Throwable> onFailure) {
         this.settings = settings;
+        this.security = security;
         this.process = process;
+        network = process.network().with(security.tls());
         this.fsyncTimes = fsyncTimes;
         this.onFailure = onFailure;
-        listeners = new Listeners(settings, process.network(), this::fail);
-        runners = new StageRunners(process.network(), this::fail);
+        listeners = new Listeners(settings, network, this::fail);
+        runners = new StageRunners(network, this::fail);
     }
 
     /**
@@ -83,7 +91,6 @@ final class ReplicaHost implements AutoCloseable {
      * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
      */
     void open() {
-        Network network = process.network();
         replica = new Replica(settings, dependencies());
         unstarted = List.of(replica.snapshotStage(), replica.scrubStage(), replica.dumpStage(), replica.logStage());
         Wakeup forwarderWakeup = new Wakeup();
@@ -139,7 +146,7 @@ final class ReplicaHost implements AutoCloseable {
                 listeners.describe(),
                 self.bootCount(),
                 settings.threading(),
-                process.network().transport().name());
+                network.transport().name());
         long left = store.dataBytesMax() - store.dataBytes();
         LOGGER.info(
                 "keys and values use {} MiB of memory, and the limit is {} MiB: that"
@@ -176,7 +183,10 @@ final class ReplicaHost implements AutoCloseable {
 
     private Dependencies dependencies() {
         long bytesMax = settings.limits().dataBytesMax();
-        Disk disk = new TimedDisk(new FileDisk(process.background), process.clock, fsyncTimes);
+        Disk disk = new TimedDisk(
+                NodeSecurity.withPrivateDirectory(new FileDisk(process.background), settings),
+                process.clock,
+                fsyncTimes);
         return new Dependencies(
                 bytesMax == SettingsLimits.NO_QUOTA ? disk : new QuotaDisk(disk, settings.nodeFolder(), bytesMax),
                 process.clock,
@@ -184,7 +194,9 @@ final class ReplicaHost implements AutoCloseable {
                 new Dependencies.Bounds(process.memoryForReplica(settings.limits())),
                 listeners::createLinks,
                 Runnable::run,
-                process.background);
+                process.background,
+                new Dependencies.Tls(
+                        security.tls().filter(tls -> tls.rules().dialsTls()).isPresent(), security.statusNumbers()));
     }
 
     /** Empty unless the replica serves clients. Any thread. */

@@ -5,6 +5,7 @@ import io.tenure.api.http.NodeView;
 import io.tenure.api.http.ReplicaBridge;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
+import io.tenure.config.SettingsSecurity;
 import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
@@ -46,6 +47,7 @@ public final class TenureNode implements NodeProcess {
     private final ProcessResources process;
     private final boolean ownsProcess;
     private final Clock clock;
+    private final NodeSecurity security;
 
     /** Opens, repairs and closes the replica, one task at a time. It drops tasks after its shutdown. */
     private final ExecutorService runner = new ThreadPoolExecutor(
@@ -76,7 +78,8 @@ public final class TenureNode implements NodeProcess {
 
     private volatile ReplicaHost host;
 
-    private TenureNode(Settings settings, ProcessResources process, boolean ownsProcess) {
+    private TenureNode(Settings settings, NodeSecurity security, ProcessResources process, boolean ownsProcess) {
+        this.security = security;
         this.settings = settings;
         this.process = process;
         this.ownsProcess = ownsProcess;
@@ -87,20 +90,22 @@ public final class TenureNode implements NodeProcess {
      * Starts a node that has the process to itself. If the data directory needs a repair or the disk is full, this returns before the
      * node serves, because that takes as long as peers or operators do.
      *
-     * @throws SettingsException if a port is taken; the message names it
+     * @throws SettingsException if a port is taken or a certificate cannot be used; the message names it
      * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
      */
     public static TenureNode start(Settings settings) {
-        return start(new TenureNode(settings, new ProcessResources(1, RESOLVER_THREADS), true));
+        return start(
+                new TenureNode(settings, new NodeSecurity(settings), new ProcessResources(1, RESOLVER_THREADS), true));
     }
 
     /** Like {@link #start(Settings)}, for a node that shares a process. The caller closes {@code process}. */
     public static TenureNode start(Settings settings, ProcessResources process) {
-        return start(new TenureNode(settings, process, false));
+        return start(new TenureNode(settings, new NodeSecurity(settings), process, false));
     }
 
     private static TenureNode start(TenureNode node) {
         try {
+            node.security.warmUp();
             TaskPipeline.await(CompletableFuture.runAsync(node::openHttp, node.runner));
             TaskPipeline.await(CompletableFuture.runAsync(node::begin, node.runner));
             return node;
@@ -113,7 +118,10 @@ public final class TenureNode implements NodeProcess {
     /** Reading the data directory can take long, and a liveness probe must succeed meanwhile. */
     private void openHttp() {
         settings.http().bind().ifPresent(bind -> {
-            http = new HttpPort(process.httpNetwork(), new CurrentHost(), Listeners.clientLimits(settings, false));
+            http = new HttpPort(
+                    process.httpNetwork().with(security.tls()),
+                    new CurrentHost(),
+                    Listeners.clientLimits(settings, false));
             Listeners.openOptional(settings, "http.port", bind, settings.http().optional(), http::open);
         });
     }
@@ -121,7 +129,7 @@ public final class TenureNode implements NodeProcess {
     /** The HTTP port outlives each host, and sees the current one through this. */
     private final class CurrentHost implements NodeView {
         private final NodeMetrics metrics =
-                new NodeMetrics(settings, clock, fsyncTimes, process.network().traffic());
+                new NodeMetrics(settings, clock, fsyncTimes, process.network().with(security.tls()));
 
         private Optional<ReplicaHost.Open> open() {
             return Optional.ofNullable(host).flatMap(ReplicaHost::serving);
@@ -139,7 +147,7 @@ public final class TenureNode implements NodeProcess {
 
         @Override
         public boolean hasOpenMetrics() {
-            return false;
+            return settings.security().filter(SettingsSecurity::openMetrics).isPresent();
         }
 
         @Override
@@ -162,7 +170,7 @@ public final class TenureNode implements NodeProcess {
 
     private ReplicaHost next() {
         attemptSinceNanos = clock.nanoTime();
-        host = new ReplicaHost(settings, process, fsyncTimes, this::fail);
+        host = new ReplicaHost(settings, security, process, fsyncTimes, this::fail);
         return host;
     }
 
@@ -259,6 +267,7 @@ public final class TenureNode implements NodeProcess {
             CompletableFuture.runAsync(this::closeHost, runner).join();
         } finally {
             runner.shutdown();
+            security.close();
             if (ownsProcess) {
                 process.close();
             }

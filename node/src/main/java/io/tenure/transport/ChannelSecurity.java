@@ -22,4 +22,7 @@ public interface ChannelSecurity {
 
     /** Lifts the limits on time and bytes that hold before authentication. A port calls it once it has accepted a token. */
     default void onAuthenticated() {}
+
+    /** Ends the output of TLS, so that the client can tell its end from a cut. A port calls it before it shuts down the socket's output. */
+    default void beforeOutputShutdown() {}
 }

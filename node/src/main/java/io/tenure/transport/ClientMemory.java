@@ -3,6 +3,7 @@ package io.tenure.transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.util.AttributeKey;
 import io.tenure.stage.Clock;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -14,11 +15,14 @@ import org.slf4j.LoggerFactory;
 /**
  * One budget for the memory that a process holds for its clients, on all ports: partly received requests, unread responses, and the
  * state of connections. Each connection has limits of its own, but a few hundred connections could still use all memory. When the
- * budget is exceeded, the connections that use the most are closed, the oldest first among equals. Thread-safe.
+ * budget is exceeded, the connections that use the most are closed, the oldest first among equals. Connections that have not
+ * authenticated go first if they use much together. Thread-safe.
  */
 public final class ClientMemory {
     /** Closing connections frees this share of the budget, so that the accounts are seldom recounted. */
     private static final int FREED_SHARE = 8;
+
+    private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf(ClientMemory.class, "account");
 
     private final long bytesMax;
     private final AtomicLong usedBytes = new AtomicLong();
@@ -40,16 +44,29 @@ public final class ClientMemory {
     }
 
     /**
-     * Opens the account of a connection. It ends when the connection closes.
+     * Opens the account of a connection, or returns the one that it has. It ends when the connection closes.
      *
      * @param protocol names the port in the log: "client", "Redis" or "HTTP"
      */
     public Account open(Channel channel, String protocol) {
+        Account existing = channel.attr(ACCOUNT).get();
+        if (existing != null) {
+            existing.protocol = protocol;
+            return existing;
+        }
         Account account = new Account(channel, protocol);
         synchronized (this) {
             accounts.add(account);
         }
         channel.closeFuture().addListener(closed -> remove(account));
+        return account;
+    }
+
+    /** Opens the account of a connection that has not authenticated, and that its port has not seen yet. */
+    Account openForStranger(Channel channel) {
+        Account account = open(channel, "unauthenticated");
+        account.isStranger = true;
+        channel.attr(ACCOUNT).set(account);
         return account;
     }
 
@@ -60,20 +77,27 @@ public final class ClientMemory {
     }
 
     private synchronized void closeLargest() {
-        record Usage(Account account, long bytes) {}
+        record Usage(Account account, long bytes, boolean isStranger) {}
         if (usedBytes.get() <= bytesMax) {
             return;
         }
         // Responses leave without notice, so an account may be smaller than it was at its last count.
         List<Usage> usages = accounts.stream()
-                .map(account -> new Usage(account, account.recount()))
+                .map(account -> new Usage(account, account.recount(), account.isStranger))
                 .toList();
         long excessBytes = usedBytes.get() - (bytesMax - bytesMax / FREED_SHARE);
         if (excessBytes <= 0) {
             return;
         }
+        boolean strangersGoFirst = usages.stream()
+                        .filter(Usage::isStranger)
+                        .mapToLong(Usage::bytes)
+                        .sum()
+                > bytesMax / FREED_SHARE;
         for (Usage usage : usages.stream()
-                .sorted(Comparator.comparingLong(Usage::bytes).reversed())
+                .sorted(Comparator.comparing((Usage each) -> strangersGoFirst && each.isStranger())
+                        .thenComparingLong(Usage::bytes)
+                        .reversed())
                 .toList()) {
             if (excessBytes <= 0) {
                 return;
@@ -99,7 +123,8 @@ public final class ClientMemory {
     /** The memory of one connection. What was written to its channel and is not sent yet is included automatically. */
     public final class Account {
         private final Channel channel;
-        private final String protocol;
+        private volatile String protocol;
+        private volatile boolean isStranger;
         private final AtomicLong addedBytes = new AtomicLong();
         private final AtomicLong countedBytes = new AtomicLong();
         private volatile long heldBytes;
@@ -133,6 +158,10 @@ public final class ClientMemory {
         /** Whether the connection is closed or about to be. Nothing more may be allocated for it then, as that is not counted. */
         public boolean isClosed() {
             return isClosed;
+        }
+
+        void onAuthenticated() {
+            isStranger = false;
         }
 
         private void enforce() {

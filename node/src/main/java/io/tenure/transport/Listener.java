@@ -7,9 +7,11 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.SocketErrors;
+import io.tenure.transport.tls.NodeTls;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /** A listening socket and its accepted connections. Do not open or close it on the event loop. */
 public final class Listener {
@@ -22,26 +24,28 @@ public final class Listener {
     }
 
     /**
-     * Listens.
+     * Listens. If the network has TLS, {@code setUp} gets a connection only once its {@link ChannelSecurity} knows the identity.
      *
-     * @param who for the message: who is expected to connect
-     * @param openMax connections that are open at once, as each takes a file descriptor of those that the node's own files need, too;
-     *     one more waits, not accepted, until another is closed
      * @throws BindException whose message names host and port, and why not
      */
-    public static Listener open(Network network, HostPort bind, String who, int openMax, Consumer<SocketChannel> setUp)
+    public static Listener open(Network network, HostPort bind, PortRules rules, Consumer<SocketChannel> setUp)
             throws BindException {
+        String who = rules.who();
+        int openMax = rules.openMax();
         InetSocketAddress address = bind.resolve();
         if (address.isUnresolved()) {
             throw new BindException("can't listen on " + bind + " for " + who + ": unknown host " + bind.host());
         }
+        Consumer<SocketChannel> accept =
+                network.tls().map(tls -> secured(network, tls, rules, setUp)).orElse(setUp);
         ChannelGroup accepted = new DefaultChannelGroup(network.loop(), true);
         ChannelFuture bound = network.channels()
                 .listen(address, channel -> {
+                    channel.config().setRecvByteBufAllocator(rules.readSizes().get());
                     accepted.add(channel);
-                    acceptWhileBelow(openMax, channel.parent(), accepted);
                     channel.closeFuture().addListener(closed -> acceptWhileBelow(openMax, channel.parent(), accepted));
-                    setUp.accept(channel);
+                    accept.accept(channel);
+                    acceptWhileBelow(openMax, channel.parent(), accepted);
                 })
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -51,6 +55,16 @@ public final class Listener {
             throw failed;
         }
         return new Listener(accepted, bound.channel());
+    }
+
+    private static Consumer<SocketChannel> secured(
+            Network network, NodeTls tls, PortRules rules, Consumer<SocketChannel> setUp) {
+        RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(Listener.class), network.clock());
+        // A flood of strangers must not hide why a handshake has failed.
+        RateLimitedLog evictions = new RateLimitedLog(LoggerFactory.getLogger(Strangers.class), network.clock());
+        SecuredConnection.Port port =
+                new SecuredConnection.Port(network, tls, rules, new Strangers(rules, evictions), log, setUp);
+        return channel -> channel.pipeline().addLast(new SecuredConnection(port, channel));
     }
 
     private static void acceptWhileBelow(int openMax, Channel server, ChannelGroup accepted) {

@@ -3,7 +3,10 @@ package io.tenure.transport;
 import io.netty.channel.EventLoop;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.stage.Clock;
+import io.tenure.transport.tls.NodeTls;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +19,7 @@ import java.util.function.Consumer;
  * @param turns shares {@code loop} between clients and everything else
  * @param memory the budget for clients, which all event loops of a process share
  * @param traffic counts the bytes of client connections
+ * @param tls empty unless the node has the {@code security} setting
  */
 public record Network(
         EventLoop loop,
@@ -24,10 +28,11 @@ public record Network(
         Executor resolver,
         ClientTurns turns,
         ClientMemory memory,
-        Traffic traffic) {
+        Traffic traffic,
+        Optional<NodeTls> tls) {
     /** Uses a running event loop. */
     public Network(EventLoop loop, Transport transport, Clock clock, Executor resolver, ClientMemory memory) {
-        this(loop, transport, clock, resolver, new ClientTurns(loop, clock), memory, new Traffic());
+        this(loop, transport, clock, resolver, new ClientTurns(loop, clock), memory, new Traffic(), Optional.empty());
     }
 
     /** Uses a running event loop, without a memory budget. */
@@ -46,8 +51,13 @@ public record Network(
         return new Network(transport.newGroup(1, threads).next(), transport, clock, resolver, memory);
     }
 
+    /** The same event loop and budgets, for a node whose ports and outgoing connections use {@code nodeTls}. */
+    public Network with(Optional<NodeTls> nodeTls) {
+        return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls);
+    }
+
     public Channels channels() {
-        return new Channels(loop, transport);
+        return new Channels(loop, transport, tls.map(NodeTls::dialer).orElse(Dialer.PLAINTEXT));
     }
 
     /** Creates a runner that gives a stage its turns on the event loop; {@code fatal} receives what a turn throws. */

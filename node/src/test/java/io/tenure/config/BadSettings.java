@@ -98,7 +98,7 @@ public final class BadSettings {
                 ":7: dump.linesPerSecond is not a setting; did you mean dump.dumpLinesPerSecond?");
         added(
                 "dump: {on: true}",
-                ":7: dump.on is not a setting; allowed: enabled, dumpLinesPerSecond, fileBytesMax, filesKept");
+                ":7: dump.on is not a setting; allowed: enabled, dumpLinesPerSecond, fileBytesMax, filesKept, values");
         added(
                 "electionTimeoutMillis: {mim: 1}",
                 ":7: electionTimeoutMillis.mim is not a setting; " + "did you mean electionTimeoutMillis.min?");
@@ -106,7 +106,7 @@ public final class BadSettings {
                 "xyzzy: 1",
                 ":7: xyzzy is not a setting; allowed: nodeId, clusterId, members, bindAddress, dataDir, profile, "
                         + "heartbeatMillis, leaseMillis, electionTimeoutMillis, adaptiveTiming, strictLease, clockDriftMax, formatMax, threading, "
-                        + "limits, snapshots, scrub, placement, redis, http, dump, logLevel");
+                        + "limits, snapshots, scrub, placement, redis, http, security, dump, logLevel");
         added("\"\": 1", ":7: \"\" is not a setting; allowed: " + String.join(", ", SettingsKeys.TOP));
         replaced(
                 "{id: 0, ",
@@ -308,7 +308,7 @@ public final class BadSettings {
         added(
                 "dump: off",
                 ":7: dump: off is not allowed: not a group of settings; "
-                        + "allowed: enabled, dumpLinesPerSecond, fileBytesMax, filesKept");
+                        + "allowed: enabled, dumpLinesPerSecond, fileBytesMax, filesKept, values");
         added(
                 "dump: {dumpLinesPerSecond: -5}",
                 ":7: dump.dumpLinesPerSecond: -5 is not allowed: too small; allowed: 0..1000000");

@@ -32,6 +32,10 @@ final class ConfigurationPageTest {
             "members[].peer", "\"127.0.0.1:7100\"",
             "members[].client", "\"127.0.0.1:7200\"");
 
+    /** What a file must have as soon as it has the group {@code security}. */
+    private static final Map<String, String> SECURED = with(
+            with(with(REQUIRED, "security.ca", "ca.pem"), "security.certificate", "h.pem"), "security.key", "h.key");
+
     /** The page describes the values of these settings in words. All others have a range or a list of choices. */
     private static final Set<String> FREE_TEXT = Set.of(
             "clusterId",
@@ -42,7 +46,11 @@ final class ConfigurationPageTest {
             "dataDir",
             "placement.preferredRegion",
             "redis.bindAddress",
-            "http.bindAddress");
+            "http.bindAddress",
+            "security.ca",
+            "security.certificate",
+            "security.key",
+            "security.realm");
 
     record Row(String name, String defaultValue, String range) {}
 
@@ -62,7 +70,12 @@ final class ConfigurationPageTest {
             case "none" ->
                 assertThat(valueOf(row.name())).isEqualTo(row.name().matches(".*[pP]ort") ? SettingsPorts.OFF : null);
             case "by profile" -> assertThat(profileTable().get(0)).contains(row.name());
-            default -> assertIsDefault(REQUIRED, row.name(), row.defaultValue());
+            case "the clusterId" -> assertIsDefault(SECURED, row.name(), SECURED.get("clusterId"));
+            case "by security" -> {
+                assertIsDefault(REQUIRED, row.name(), "true");
+                assertIsDefault(SECURED, row.name(), "false");
+            }
+            default -> assertIsDefault(requiredFor(row.name()), row.name(), row.defaultValue());
         }
     }
 
@@ -86,7 +99,7 @@ final class ConfigurationPageTest {
     @ParameterizedTest
     @MethodSource("rowsWithRange")
     void statesTheRange(Row row) {
-        assertThatThrownBy(() -> parse(with(REQUIRED, row.name(), "[wrong]")))
+        assertThatThrownBy(() -> parse(with(requiredFor(row.name()), row.name(), "[wrong]")))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageEndingWith(": " + row.range().replace(" to ", ".."));
     }
@@ -121,8 +134,12 @@ final class ConfigurationPageTest {
         return values;
     }
 
+    private static Map<String, String> requiredFor(String name) {
+        return name.startsWith("security.") ? SECURED : REQUIRED;
+    }
+
     private static Map<String, String> without(String name) {
-        Map<String, String> values = new LinkedHashMap<>(REQUIRED);
+        Map<String, String> values = new LinkedHashMap<>(requiredFor(name));
         values.remove(name);
         return values;
     }
@@ -130,15 +147,20 @@ final class ConfigurationPageTest {
     /** Parses the settings of a cluster with one member, given by their dotted names. */
     private static Settings parse(Map<String, String> values) {
         List<String> member = new ArrayList<>();
+        StringBuilder security = new StringBuilder();
         StringBuilder yaml = new StringBuilder();
         values.forEach((name, value) -> {
             if (name.startsWith(MEMBER)) {
                 member.add(name.substring(MEMBER.length()) + ": " + value);
+            } else if (name.startsWith("security.")) {
+                security.append(security.isEmpty() ? "security:\n" : "")
+                        .append(name.replace("security.", "  ") + ": " + value + "\n");
             } else {
                 yaml.append(name.replace(".", ":\n  ") + ": " + value + "\n");
             }
         });
-        return Settings.parse("node0.yaml", yaml + "members: [{" + String.join(", ", member) + "}]\n");
+        return Settings.parse(
+                "node0.yaml", yaml.toString() + security + "members: [{" + String.join(", ", member) + "}]\n");
     }
 
     static Stream<Row> rows() throws IOException {

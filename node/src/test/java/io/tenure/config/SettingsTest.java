@@ -253,6 +253,19 @@ final class SettingsTest {
     }
 
     @Test
+    void localClusterShowsTheDefaultsOfSecurity() throws IOException {
+        String text = Files.readString(LOCAL.resolve("node0.yaml"));
+        String least = "security: {ca: ca.pem, certificate: node0.pem, key: node0.key}\n";
+
+        assertThat(Settings.parse("node0.yaml", text.replace("#   > ", "")).security())
+                .isEqualTo(Settings.parse("node0.yaml", text + least).security());
+        assertThat(text)
+                .contains(SettingsKeys.SECURITY.stream()
+                        .map(key -> ">   " + key + ":")
+                        .toList());
+    }
+
+    @Test
     void fileMayBeginWithAByteOrderMark() throws IOException {
         Path file = folder.resolve("bom.yaml");
         Files.writeString(file, "\uFEFF" + BadSettings.GOOD);

@@ -80,6 +80,7 @@ final class ChangedSettingsTest {
             Map.entry("placement.byLatency", List.of("false", "true")),
             Map.entry("members[].region", List.of("eu", "us")),
             Map.entry("members[].priority", List.of("0", "100")),
+            Map.entry("dump.values", List.of("false", "true")),
             Map.entry("dump.enabled", List.of("false", "true")),
             Map.entry("dump.dumpLinesPerSecond", List.of("0", "2000")),
             Map.entry("dump.fileBytesMax", List.of("4 KiB", "64 MiB")),
@@ -89,8 +90,8 @@ final class ChangedSettingsTest {
     private static final Set<String> FIXED = Set.of(
             "nodeId", "clusterId", "members[].id", "members[].peer", "members[].client", "bindAddress", "dataDir");
 
-    /** Of listeners that are clients of the node, and leave nothing in its folder; a cluster in memory has none. */
-    private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http)\\..*");
+    /** Of listeners, which leave nothing in its folder; a cluster in memory has none. */
+    private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http|security)\\..*");
 
     @Test
     void theTableHasARowForEachSetting() throws IOException {

@@ -2,6 +2,7 @@ package io.tenure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.config.Settings;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +18,14 @@ final class ReplicaHostTest {
         Throwable first = new IllegalStateException("first");
         Throwable disk = new JournalFailure("no force", new IOException("today"));
         try (ProcessResources process = new ProcessResources(1, 1)) {
-            ReplicaHost run = new ReplicaHost(null, process, null, told::add);
+            ReplicaHost run = new ReplicaHost(
+                    null,
+                    new NodeSecurity(Settings.parse(
+                            "node0.yaml",
+                            "{nodeId: 0, clusterId: test, members: [{id: 0, peer: 'a:1', client: 'a:2'}]}")),
+                    process,
+                    null,
+                    told::add);
             run.fail(first);
             run.fail(new IllegalStateException("second"));
             run.fail(disk);

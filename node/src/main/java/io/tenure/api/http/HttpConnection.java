@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.tenure.security.Caller;
+import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
@@ -307,6 +308,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
             close();
             return;
         }
+        ChannelSecurity.of(channel).beforeOutputShutdown();
         channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         channel.pipeline().addFirst(new IdleStateHandler(LINGER_SECONDS, 0, 0));
     }

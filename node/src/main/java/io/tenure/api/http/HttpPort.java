@@ -7,6 +7,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Transport;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServerLimits;
 import java.net.BindException;
@@ -71,11 +72,14 @@ public final class HttpPort {
                 new ConnectionLimit(network, limits.connectionsMax()),
                 log,
                 limits.valueBytesMax());
-        int openMax = limits.connectionsMax() + SPARE_CONNECTIONS;
-        listener = Listener.open(network, bind, "HTTP", openMax, channel -> {
-            channel.config()
-                    .setAllowHalfClosure(true)
-                    .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+        PortRules rules = new PortRules(
+                "HTTP",
+                PortRules.Kind.HTTP,
+                limits.connectionsMax(),
+                SPARE_CONNECTIONS,
+                () -> new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+        listener = Listener.open(network, bind, rules, channel -> {
+            channel.config().setAllowHalfClosure(true);
             port.limit().add(channel);
             channel.pipeline()
                     .addLast(

@@ -14,6 +14,7 @@ import io.tenure.api.redis.resp.Reply;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
+import io.tenure.transport.HalfClosure;
 import io.tenure.transport.RateLimitedLog;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

@@ -8,7 +8,6 @@ import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
 import io.tenure.transport.client.ClientServer;
-import io.tenure.transport.client.ClientServerLimits;
 import java.net.BindException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,21 +40,19 @@ public final class RedisPort {
      * @throws BindException whose message names the host and port
      */
     public void open(HostPort bind) throws BindException {
-        int openMax = state.clientLimits().connectionsMax() + ClientServerLimits.REFUSALS_MAX;
-        listener = Listener.open(network, bind, "Redis clients", openMax, channel -> {
-            // A client that pipes commands in closes its side and then waits for the replies.
-            channel.config().setAllowHalfClosure(true);
-            accept(
-                    channel,
-                    channel.remoteAddress().getHostString() + ":"
-                            + channel.remoteAddress().getPort());
-        });
+        listener =
+                Listener.open(network, bind, ClientServer.portRules("Redis clients", state.clientLimits()), channel -> {
+                    // A client that pipes commands in closes its side and then waits for the replies.
+                    channel.config().setAllowHalfClosure(true);
+                    accept(
+                            channel,
+                            channel.remoteAddress().getHostString() + ":"
+                                    + channel.remoteAddress().getPort());
+                });
     }
 
     void accept(Channel channel, String remoteAddress) {
-        channel.config()
-                .setRecvByteBufAllocator(ClientServer.readSizes())
-                .setWriteBufferWaterMark(SocketOutput.WATER_MARK);
+        channel.config().setWriteBufferWaterMark(SocketOutput.WATER_MARK);
         RedisConnection connection =
                 new RedisConnection(new Session(state, ++state.connectionsTaken, remoteAddress), log);
         connections.add(connection);

@@ -8,6 +8,7 @@ import io.tenure.protocol.TenureVersion;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeProcess;
+import io.tenure.server.NodeSecurity;
 import io.tenure.server.TenureNode;
 import io.tenure.server.certs.CertsException;
 import io.tenure.server.demo.DemoCommand;
@@ -168,12 +169,18 @@ final class Main implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    /** Compares the settings with the data directory and prints them. Returns the exit code. */
+    /** Compares the settings with the data directory, loads the certificates, and prints the settings. Returns the exit code. */
     int check(Settings settings, String file) {
         StoredMembers.read(settings, new FileDisk());
         PrintWriter out = spec.commandLine().getOut();
-        out.println(file + " is valid");
-        out.println(settings.summary());
+        try (NodeSecurity security = new NodeSecurity(settings)) {
+            out.println(file + " is valid");
+            out.println(settings.summary());
+            security.tls()
+                    .ifPresent(tls -> out.println(
+                            "the certificate expires at " + tls.keys().certificateExpiry() + ", and the CA at "
+                                    + tls.keys().caExpiry()));
+        }
         out.flush();
         return CommandLine.ExitCode.OK;
     }

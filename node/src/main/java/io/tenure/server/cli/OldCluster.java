@@ -6,6 +6,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.StorageException;
 import java.io.IOException;
@@ -25,10 +26,12 @@ final class OldCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final DirectoryIdentity survivor;
+    private final Dialer dialer;
     private final PrintWriter out;
     private final Map<Integer, NodeStatus> running = new TreeMap<>();
 
-    OldCluster(DirectoryIdentity survivor, PrintWriter out) {
+    OldCluster(DirectoryIdentity survivor, Dialer dialer, PrintWriter out) {
+        this.dialer = dialer;
         this.survivor = survivor;
         this.out = out;
     }
@@ -122,7 +125,7 @@ final class OldCluster {
     }
 
     private NodeStatus status(HostPort address) {
-        try (BlockingLink link = new BlockingLink(TIMEOUT)) {
+        try (BlockingLink link = new BlockingLink(TIMEOUT, dialer)) {
             String clusterId = link.connect(address).getClusterId();
             if (!clusterId.equals(survivor.clusterId())) {
                 throw new StorageException(address + " belongs to cluster " + clusterId + ", not to "

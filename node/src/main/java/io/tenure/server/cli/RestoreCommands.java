@@ -6,11 +6,13 @@ import io.tenure.config.Settings;
 import io.tenure.kv.store.MemoryBounds;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.replica.backup.BackupFile;
 import io.tenure.replica.backup.Restore;
 import io.tenure.replica.backup.SavedState;
 import io.tenure.replica.backup.Survivor;
 import io.tenure.server.HeapBudget;
+import io.tenure.server.NodeSecurity;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.ConfigurationFile;
@@ -64,7 +66,7 @@ final class RestoreCommands {
         private boolean ignoresClock;
 
         /** Checks the old data, prints what they are, and runs the restore. */
-        abstract Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out);
+        abstract Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out);
 
         @Override
         public final Integer call() {
@@ -72,10 +74,21 @@ final class RestoreCommands {
             Settings settings = file.as(file.namedId().orElse(0));
             requireOwnDataDir(file, settings);
             PrintWriter out = spec.commandLine().getOut();
-            Restore.Created created = create(
-                    new Restore(disk, settings, Clock.systemUTC(), ignoresClock).withUsers(!dropsUsers),
-                    HeapBudget.ofThisJvm().forReplica(1, settings.limits().logWindowBytesMax()),
-                    out);
+            Restore.Created created;
+            // Certificates of the old cluster need security.realm, which the operator should learn before anything is
+            // written.
+            try (NodeSecurity security = new NodeSecurity(settings)) {
+                created = create(
+                        new Restore(
+                                        NodeSecurity.withPrivateDirectory(disk, settings),
+                                        settings,
+                                        Clock.systemUTC(),
+                                        ignoresClock)
+                                .withUsers(!dropsUsers),
+                        HeapBudget.ofThisJvm().forReplica(1, settings.limits().logWindowBytesMax()),
+                        security.dialer(),
+                        out);
+            }
             out.println("Created cluster " + settings.clusterId() + " with " + created.keys() + " keys in "
                     + FileNames.inFull(settings.nodeFolder()) + ". Its revisions continue after " + created.baseIndex()
                     + ".");
@@ -116,7 +129,7 @@ final class RestoreCommands {
         private String file;
 
         @Override
-        Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out) {
+        Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
             if (FileDisk.isDirectory(file)) {
                 throw new StorageException(
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
@@ -168,7 +181,7 @@ final class RestoreCommands {
         private boolean allowsRejoining;
 
         @Override
-        Restore.Created create(Restore restore, MemoryBounds memory, PrintWriter out) {
+        Restore.Created create(Restore restore, MemoryBounds memory, Dialer dialer, PrintWriter out) {
             List<HostPort> addresses = oldAddresses.stream().map(this::parse).toList();
             if (addresses.isEmpty()) {
                 throw new ParameterException(spec.commandLine(), "--cluster has no address");
@@ -182,7 +195,7 @@ final class RestoreCommands {
                     Survivor survivor = new Survivor(disk, from);
                     restore.requireNewClusterId(survivor.identity().clusterId());
                     requireCaughtUp(survivor);
-                    OldCluster old = new OldCluster(survivor.identity(), out);
+                    OldCluster old = new OldCluster(survivor.identity(), dialer, out);
                     old.requireLostMajority(addresses, addressesOfMembers());
                     return restore.run(() -> load(survivor, old, memory, out), new SecureRandom());
                 }

@@ -2,10 +2,12 @@ package io.tenure.server.join;
 
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.MemberJoin;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.server.NodeSecurity;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -75,8 +77,9 @@ public final class Joiner {
             if (existing.isPresent()) {
                 return restart(file.as(existing.getAsInt()));
             }
-            try (UnjoinedPort port = new UnjoinedPort(provisional, pending.hasBegun());
-                    LeaderCalls calls = new LeaderCalls(provisional.clusterId(), otherAddresses())) {
+            try (NodeSecurity security = new NodeSecurity(provisional);
+                    UnjoinedPort port = new UnjoinedPort(provisional, security, pending.hasBegun());
+                    LeaderCalls calls = new LeaderCalls(provisional.clusterId(), otherAddresses(), security.dialer())) {
                 return register(port, calls);
             }
         } catch (IOException e) {
@@ -218,7 +221,8 @@ public final class Joiner {
         List<HostPort> addresses = Stream.concat(
                         options.cluster.stream(), Stream.of(settings.self().client()))
                 .toList();
-        try (LeaderCalls calls = new LeaderCalls(settings.clusterId(), addresses)) {
+        try (NodeSecurity security = new NodeSecurity(settings);
+                LeaderCalls calls = new LeaderCalls(settings.clusterId(), addresses, security.dialer())) {
             MembersReply members = null;
             while (members == null || !members.getDone()) {
                 members = calls.call(MembersRequest.getDefaultInstance())
@@ -232,7 +236,7 @@ public final class Joiner {
                     "node {} is a voter{}",
                     settings.nodeId(),
                     options.replaces.isEmpty() ? "" : ", and has replaced " + options.replaces);
-        } catch (JoinException e) {
+        } catch (JoinException | SettingsException e) {
             LOGGER.error(
                     "node {} keeps running, but the cluster has refused to change its voters: {}",
                     settings.nodeId(),

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ final class LeaderCalls implements AutoCloseable {
 
     private final String clusterId;
     private final Set<HostPort> addresses;
+    private final Dialer dialer;
 
     /** What went wrong with each address in the last call. */
     private final Map<HostPort, String> problems = new LinkedHashMap<>();
@@ -35,7 +37,8 @@ final class LeaderCalls implements AutoCloseable {
     private BlockingLink link;
     private HostPort linked;
 
-    LeaderCalls(String clusterId, List<HostPort> addresses) {
+    LeaderCalls(String clusterId, List<HostPort> addresses, Dialer dialer) {
+        this.dialer = dialer;
         this.clusterId = clusterId;
         this.addresses = new LinkedHashSet<>(addresses);
     }
@@ -77,7 +80,7 @@ final class LeaderCalls implements AutoCloseable {
             connect(address);
             ClientReply reply = link.call(ClientRequest.newBuilder().setMembers(request));
             boolean isOld = reply.getReason().startsWith("a request needs an operation");
-            if (reply.getOutcome() == Outcome.INVALID && !isOld) {
+            if (reply.getOutcome() == Outcome.DENIED || (reply.getOutcome() == Outcome.INVALID && !isOld)) {
                 throw new JoinException(reply.getReason(), false);
             }
             problems.put(address, isOld ? OLD_RELEASE : reply.getReason());
@@ -94,7 +97,7 @@ final class LeaderCalls implements AutoCloseable {
             return;
         }
         close();
-        link = new BlockingLink(TIMEOUT);
+        link = new BlockingLink(TIMEOUT, dialer);
         String theirs = link.connect(address).getClusterId();
         if (!theirs.equals(clusterId)) {
             throw new JoinException(

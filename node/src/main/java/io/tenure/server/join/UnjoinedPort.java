@@ -4,8 +4,8 @@ import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.protocol.HostPort;
 import io.tenure.server.AbsentAddressException;
+import io.tenure.server.NodeSecurity;
 import io.tenure.stage.Clock;
-import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.RefusingPort;
 import java.net.BindException;
@@ -21,12 +21,12 @@ final class UnjoinedPort implements AutoCloseable {
     private volatile boolean hasFoundCluster;
 
     /** Also checks that the other ports are free, so that the cluster does not register a node that cannot start. */
-    UnjoinedPort(Settings settings, boolean hasFoundCluster) {
+    UnjoinedPort(Settings settings, NodeSecurity security, boolean hasFoundCluster) {
         this.clusterId = settings.clusterId();
         this.hasFoundCluster = hasFoundCluster;
         Clock clock = System::nanoTime;
-        network = Network.open(
-                task -> new Thread(task, "tenure-unjoined"), clock, Runnable::run, new ClientMemory(0, clock));
+        network = Network.open(task -> new Thread(task, "tenure-unjoined"), clock, Runnable::run)
+                .with(security.tls());
         try {
             listen(settings, settings.peerBind(), "peers").close();
             if (!settings.redis().optional()) {

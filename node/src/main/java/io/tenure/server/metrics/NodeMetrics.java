@@ -16,11 +16,14 @@ import io.tenure.replica.RaftMeter;
 import io.tenure.replica.Replica;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
+import io.tenure.transport.Network;
 import io.tenure.transport.Traffic;
+import io.tenure.transport.tls.NodeTls;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Exports a node's metrics to Prometheus. Where etcd has the same metric, its name is used with our prefix, so that its
@@ -35,10 +38,12 @@ public final class NodeMetrics {
     private final Clock clock;
     private final LatencyHistogram fsyncTimes;
     private final Traffic traffic;
+    private final Optional<NodeTls> tls;
     private final String version = TenureVersion.current();
 
-    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram fsyncTimes, Traffic traffic) {
-        this.traffic = traffic;
+    public NodeMetrics(Settings settings, Clock clock, LatencyHistogram fsyncTimes, Network network) {
+        traffic = network.traffic();
+        tls = network.tls();
         this.settings = settings;
         this.clock = clock;
         this.fsyncTimes = fsyncTimes;
@@ -75,6 +80,7 @@ public final class NodeMetrics {
         text.histogram("tenure_disk_wal_fsync_duration_seconds", "The fsync latency of logs.txt.", fsyncTimes);
         text.gauge("tenure_build_info", "Always 1. The label is the version of this node.", 1, "version", version);
         addProcess(text);
+        addSecurity(text);
         if (status != null) {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
@@ -86,6 +92,31 @@ public final class NodeMetrics {
             addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
+    }
+
+    private void addSecurity(MetricText text) {
+        text.gauge(
+                "tenure_security_stage",
+                "The setting security.stage: 1 for accept, 2 for connect and 3 for require. 0 without TLS.",
+                settings.security().map(security -> security.stage().number()).orElse(0));
+        tls.ifPresent(node -> {
+            text.gauge(
+                    "tenure_certificate_expiry_timestamp_seconds",
+                    "When this node's certificate expires, as Unix time.",
+                    node.keys().certificateExpiry().getEpochSecond());
+            text.gauge(
+                    "tenure_ca_expiry_timestamp_seconds",
+                    "When the first certificate in the CA file expires, as Unix time.",
+                    node.keys().caExpiry().getEpochSecond());
+            text.gauge(
+                    "tenure_certificate_reload_failing",
+                    "1 while the certificate files cannot be used and the node keeps its earlier ones, otherwise 0.",
+                    one(node.isReloadFailing()));
+            text.gauge(
+                    "tenure_plaintext_connections",
+                    "The number of client connections that are served without TLS.",
+                    node.plaintextConnections());
+        });
     }
 
     private static void addProcess(MetricText text) {

@@ -37,6 +37,7 @@ import io.tenure.transport.ClientMemory;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -83,15 +84,13 @@ public final class ClientServer {
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        int openMax = limits.connectionsMax() + ClientServerLimits.REFUSALS_MAX;
-        listener = Listener.open(network, bind, "clients", openMax, this::accept);
+        listener = Listener.open(network, bind, portRules("clients", limits), this::accept);
     }
 
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         Inbound inbound = new Inbound(decoder);
-        channel.config().setRecvByteBufAllocator(readSizes());
         channel.pipeline()
                 .addLast(
                         network.traffic(),
@@ -107,8 +106,18 @@ public final class ClientServer {
                         inbound);
     }
 
+    /** The rules of a port whose clients share the event loop with the Raft core. */
+    public static PortRules portRules(String who, ClientServerLimits limits) {
+        return new PortRules(
+                who,
+                PortRules.Kind.CLIENTS,
+                limits.connectionsMax(),
+                ClientServerLimits.REFUSALS_MAX,
+                ClientServer::readSizes);
+    }
+
     /** So much at a time: however much a client sends, peers, timers and other clients come between its reads. */
-    public static RecvByteBufAllocator readSizes() {
+    private static RecvByteBufAllocator readSizes() {
         return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
     }
 

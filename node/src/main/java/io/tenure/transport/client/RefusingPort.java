@@ -13,8 +13,11 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.security.Identity;
+import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import java.net.BindException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,14 +34,16 @@ public final class RefusingPort implements AutoCloseable {
      * @param who who is expected to connect, for the message of the exception
      */
     public RefusingPort(Network network, HostPort address, String who, Supplier<String> reason) throws BindException {
-        listener = Listener.open(network, address, who, CONNECTIONS_MAX, channel -> accept(channel, reason));
+        listener = Listener.open(
+                network, address, new PortRules(who, CONNECTIONS_MAX), channel -> accept(channel, reason));
     }
 
     private static void accept(Channel channel, Supplier<String> reason) {
         FrameDecoder decoder = AcceptHandshake.newDecoder();
+        boolean needsTls = ChannelSecurity.of(channel).identity().equals(Identity.NEEDS_TLS);
         Function<Hello, HelloReply> refuse = hello -> HelloReply.newBuilder()
                 .setProtocolVersion(ProtocolVersion.CURRENT)
-                .setReason(reason.get())
+                .setReason(needsTls ? "this node accepts only TLS connections" : reason.get())
                 .build();
         AcceptHandshake handshake =
                 new AcceptHandshake(decoder, refuse, ClientRequest.parser(), 0, Limits.HANDSHAKE_MILLIS_MAX);

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -438,7 +439,11 @@ final class PeerLink {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            problem = SocketErrors.inWords(cause);
+            // The first failure of TLS has the cause. A write that fails afterwards is only its effect.
+            if (!refused) {
+                problem = SocketErrors.inWords(cause);
+                refused = cause instanceof SSLException;
+            }
             close(ctx.channel());
         }
     }

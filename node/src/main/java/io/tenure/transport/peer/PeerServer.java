@@ -4,6 +4,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.PeerInbox;
@@ -15,11 +16,17 @@ import io.tenure.protocol.FrameException;
 import io.tenure.protocol.HandshakeEvent;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.ProtocolVersion;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.raft.Configuration;
+import io.tenure.security.Identity;
+import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.HandshakeValidator;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -44,6 +51,9 @@ public final class PeerServer {
     private static final int READS_IN_A_ROW_MAX = 16;
 
     private static final int STRANGERS_MAX = 16;
+
+    /** Further connections with TLS, where each new stranger pushes out the oldest, and a peer needs two round trips to authenticate. */
+    public static final int TLS_HANDSHAKES_MAX = 128;
 
     private final Network network;
     private final Membership membership;
@@ -105,15 +115,22 @@ public final class PeerServer {
      * @throws BindException whose message names host and port
      */
     public void open(HostPort bind) throws BindException {
-        listener = Listener.open(network, bind, "peers", openMax(Configuration.MEMBERS_MAX), this::accept);
+        int openMax = openMax(Configuration.MEMBERS_MAX) + (network.tls().isPresent() ? TLS_HANDSHAKES_MAX : 0);
+        listener = Listener.open(
+                network,
+                bind,
+                new PortRules("peers", PortRules.Kind.PEERS, openMax, 0, PeerServer::readSizes),
+                this::accept);
+    }
+
+    static RecvByteBufAllocator readSizes() {
+        return new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
+                .maxMessagesPerRead(READS_IN_A_ROW_MAX);
     }
 
     /** Puts in place what handles a new connection. */
     void accept(Channel channel) {
-        channel.config()
-                .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
-                                .maxMessagesPerRead(READS_IN_A_ROW_MAX));
+        Identity identity = ChannelSecurity.of(channel).identity();
         FrameDecoder decoder = AcceptHandshake.newDecoder();
         int revisionBefore = membership.known().revision();
         channel.pipeline()
@@ -122,12 +139,31 @@ public final class PeerServer {
                         encoder,
                         new AcceptHandshake(
                                 decoder,
-                                hello -> Capabilities.OWN.addTo(
-                                        redis.addTo(validator.validatePeer(hello, membership, revisionBefore))),
+                                hello -> validate(hello, identity, revisionBefore),
                                 PeerFrame.parser(),
                                 Limits.PEER_FRAME_BYTES_MAX,
                                 Limits.HANDSHAKE_MILLIS_MAX),
                         new Inbound());
+    }
+
+    /** Nothing of a handshake is looked at, and nothing of the cluster is revealed, unless it comes from a node. */
+    private HelloReply validate(Hello hello, Identity identity, int revisionBefore) {
+        String wrong = switch (identity.kind()) {
+            case UNSECURED, PLAINTEXT, NODE -> null;
+            case NEEDS_TLS ->
+                "this peer port accepts only TLS connections; the connecting node needs security.stage: connect or require";
+            case NOBODY ->
+                "this is a peer port, which needs a node certificate from a CA that it trusts, and none was shown";
+            case ROOT, MONITOR, USER ->
+                "this is a peer port, which needs a node certificate, and not that of " + identity
+                        + "; clients must connect to the client port";
+        };
+        return wrong != null
+                ? HelloReply.newBuilder()
+                        .setProtocolVersion(ProtocolVersion.CURRENT)
+                        .setReason(wrong)
+                        .build()
+                : Capabilities.OWN.addTo(redis.addTo(validator.validatePeer(hello, membership, revisionBefore)));
     }
 
     /** Where it listens. */

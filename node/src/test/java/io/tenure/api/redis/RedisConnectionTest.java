@@ -17,6 +17,7 @@ import io.tenure.transport.Traffic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,7 +43,8 @@ final class RedisConnectionTest {
                     Runnable::run,
                     new ClientTurns(loop.eventLoop(), clock),
                     new ClientMemory(BUDGET_BYTES, clock),
-                    new Traffic()),
+                    new Traffic(),
+                    Optional.empty()),
             false,
             0);
     private final List<EmbeddedChannel> channels = new ArrayList<>();

@@ -10,7 +10,9 @@ import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.tls.Dialer;
 import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.NodeSecurity;
 import io.tenure.server.TenureNode;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
@@ -85,10 +87,10 @@ final class JoinerTest {
     @Test
     void theFirstNodeFoundsNothingWhileAnotherIsSilentOrMayHaveJoined() throws Exception {
         Settings second = settings(1, "test").provisional();
-        try (LeaderCalls calls = new LeaderCalls("test", List.of(second.self().client()))) {
+        try (LeaderCalls calls = new LeaderCalls("test", List.of(second.self().client()), Dialer.PLAINTEXT)) {
             assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
             assertThat(calls.allHaveNeverJoined()).as("it is silent").isFalse();
-            try (UnjoinedPort port = new UnjoinedPort(second, false)) {
+            try (UnjoinedPort port = new UnjoinedPort(second, new NodeSecurity(second), false)) {
                 assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
                 assertThat(calls.allHaveNeverJoined()).isTrue();
                 port.onClusterFound();
@@ -109,7 +111,7 @@ final class JoinerTest {
                 .register();
         running.remove(0).close();
         running.put(1, TenureNode.start(learner));
-        try (LeaderCalls calls = new LeaderCalls("test", clients(2))) {
+        try (LeaderCalls calls = new LeaderCalls("test", clients(2), Dialer.PLAINTEXT)) {
             assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
             String first = calls.problems();
             assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();

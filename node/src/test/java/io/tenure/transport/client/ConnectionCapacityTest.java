@@ -17,6 +17,7 @@ import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Listener;
 import io.tenure.transport.NettyStageRunner;
 import io.tenure.transport.Network;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
 import io.tenure.transport.peer.PeerNode;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class ConnectionCapacityTest {
         AtomicInteger open = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         AtomicInteger accepted = new AtomicInteger();
-        Listener listener = Listener.open(network, PeerNode.ANY_PORT, "a test", openMax, channel -> {
+        Listener listener = Listener.open(network, PeerNode.ANY_PORT, new PortRules("a test", openMax), channel -> {
             accepted.incrementAndGet();
             most.accumulateAndGet(open.incrementAndGet(), Math::max);
             channel.closeFuture().addListener(closed -> open.decrementAndGet());

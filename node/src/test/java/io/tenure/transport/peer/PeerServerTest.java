@@ -55,9 +55,7 @@ class PeerServerTest {
     @SuppressWarnings("deprecation") // Netty's allocators hand out no other kind of handle.
     void aReadHasRoomForSeveralAnswersHoweverShortTheLastWere() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        node.server.accept(channel);
-        RecvByteBufAllocator.Handle reads =
-                channel.config().getRecvByteBufAllocator().newHandle();
+        RecvByteBufAllocator.Handle reads = PeerServer.readSizes().newHandle();
         for (int i = 0; i < 100; i++) {
             reads.reset(channel.config());
             reads.attemptedBytesRead(reads.guess());

@@ -26,7 +26,10 @@ public record CertificateName(String realm, Role role, String user) {
     }
 
     private static final int URI_NAME_TYPE = 6;
-    private static final String REALM = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+
+    /** The regular expression of a realm. */
+    public static final String REALM = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+
     private static final String USER = "[a-z0-9][a-z0-9._-]{0,63}";
     private static final Pattern URI =
             Pattern.compile("urn:tenure:(" + REALM + "):(?:(node|root|monitor)|user:(" + USER + "))");

@@ -1,5 +1,6 @@
 package io.tenure.protocol.tls;
 
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -23,6 +24,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> chain, PrivateKey key) {
     /** The only version of TLS that Tenure speaks. */
     public static final String PROTOCOL = "TLSv1.3";
+
+    /** The sessions that a server remembers for resumption. Anybody can add one, and the JDK would keep 20,480. */
+    private static final int SESSIONS_MAX = 1_024;
 
     /** The name in this side's own certificate. */
     public Optional<CertificateName> name() {
@@ -51,9 +55,24 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)
                 .endpointIdentificationAlgorithm("HTTPS")
-                .trustManager(new NodeTrust(trust(), name().map(CertificateName::realm)));
+                .trustManager(new RoleTrust(trust(), name().map(CertificateName::realm)));
         try {
             return (key == null ? builder : builder.keyManager(key, chain)).build();
+        } catch (SSLException e) {
+            throw new TlsFileException("the certificates cannot be used for TLS: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a context for accepting. A client need not show a certificate; if it does, that must name a role in this side's realm. */
+    public SslContext serverContext() throws TlsFileException {
+        try {
+            return SslContextBuilder.forServer(key, chain)
+                    .sslProvider(SslProvider.JDK)
+                    .protocols(PROTOCOL)
+                    .clientAuth(ClientAuth.OPTIONAL)
+                    .sessionCacheSize(SESSIONS_MAX)
+                    .trustManager(new RoleTrust(trust(), name().map(CertificateName::realm)))
+                    .build();
         } catch (SSLException e) {
             throw new TlsFileException("the certificates cannot be used for TLS: " + e.getMessage(), e);
         }

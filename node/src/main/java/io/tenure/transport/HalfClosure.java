@@ -1,4 +1,4 @@
-package io.tenure.api.redis;
+package io.tenure.transport;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -10,11 +10,11 @@ import java.lang.reflect.Method;
  * the socket from epoll, but still believes that it is registered. If the socket's buffer fills later, waiting for space fails, and
  * the remaining replies are lost.
  */
-final class HalfClosure {
+public final class HalfClosure {
     private HalfClosure() {}
 
     /** Keeps the socket registered by setting a flag that asks for no event. Call it when the channel's input has ended. */
-    static void keepWritable(Channel channel) {
+    public static void keepWritable(Channel channel) {
         if (!(channel instanceof EpollSocketChannel)) {
             return;
         }

@@ -7,12 +7,15 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts only servers with a node certificate, so that a user's certificate from the same CA cannot pose as a node. */
-final class NodeTrust extends X509ExtendedTrustManager {
+/**
+ * Trusts only certificates that name a role in this side's realm, because a CA may serve other programs and clusters too. A server must
+ * be a node, so that a user's certificate cannot pose as one.
+ */
+final class RoleTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager authorities;
     private final Optional<String> realm;
 
-    NodeTrust(X509ExtendedTrustManager authorities, Optional<String> realm) {
+    RoleTrust(X509ExtendedTrustManager authorities, Optional<String> realm) {
         this.authorities = authorities;
         this.realm = realm;
     }
@@ -25,6 +28,21 @@ final class NodeTrust extends X509ExtendedTrustManager {
                 .filter(found -> found.role() == CertificateName.Role.NODE)
                 .orElseThrow(() -> new CertificateException(
                         "its certificate is not that of a node: it lacks the URI urn:tenure:REALM:node"));
+        requireRealm(name);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        authorities.checkClientTrusted(chain, authType, engine);
+        requireRealm(
+                CertificateName.of(chain[0])
+                        .orElseThrow(
+                                () -> new CertificateException(
+                                        "its certificate names no role, or several: it needs one URI such as urn:tenure:REALM:user:NAME")));
+    }
+
+    private void requireRealm(CertificateName name) throws CertificateException {
         if (realm.isPresent() && !realm.get().equals(name.realm())) {
             throw new CertificateException(
                     "its certificate belongs to realm " + name.realm() + ", not to " + realm.get());
@@ -48,12 +66,6 @@ final class NodeTrust extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        throw unused();
-    }
-
-    @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         throw unused();
@@ -65,6 +77,6 @@ final class NodeTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException unused() {
-        return new CertificateException("only connections that Netty opens can be verified");
+        return new CertificateException("only connections of Netty can be verified");
     }
 }

@@ -1,0 +1,87 @@
+package io.tenure.config;
+
+import io.tenure.command.FileNames;
+import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.TlsFiles;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of TLS and authentication ({@code security}). The files are not read here.
+ *
+ * @param ca the path of the trusted certificates; like the next two, it is absolute or relative to the working directory
+ * @param realm the name that the certificates of this cluster carry
+ * @param openMetrics whether {@code /metrics} needs no identity
+ * @param reloadMillis how often the contents of the files are compared with those in use
+ */
+public record SettingsSecurity(
+        String ca, String certificate, String key, String realm, Stage stage, boolean openMetrics, int reloadMillis) {
+    /** The value of {@code security} that turns off the warning about a node without TLS. */
+    static final String NONE = "none";
+
+    private static final Pattern REALM = Pattern.compile(CertificateName.REALM);
+    private static final String REALM_ALLOWED =
+            "1..64 letters, digits, dots, dashes, underscores, beginning with a letter or digit";
+
+    /** The steps by which a running cluster moves to TLS, one rolling restart each. */
+    public enum Stage {
+        /** Accepts TLS and plaintext, and connects in plaintext. */
+        ACCEPT,
+        /** Accepts TLS and plaintext, and connects with TLS. */
+        CONNECT,
+        /** Accepts only TLS, and connects with TLS. */
+        REQUIRE;
+
+        /** From 1 to 3, as metrics report it. */
+        public int number() {
+            return switch (this) {
+                case ACCEPT -> 1;
+                case CONNECT -> 2;
+                case REQUIRE -> 3;
+            };
+        }
+
+        public boolean acceptsPlaintext() {
+            return this != REQUIRE;
+        }
+
+        public boolean dialsTls() {
+            return this != ACCEPT;
+        }
+    }
+
+    /** Empty if the settings have no {@code security}, or {@code security: none}. */
+    static Optional<SettingsSecurity> read(SettingsSection top, String clusterId) {
+        if (!top.has("security") || top.isWord("security", NONE)) {
+            return Optional.empty();
+        }
+        SettingsSection section = top.section("security", SettingsKeys.SECURITY, NONE + ", or a group of ");
+        String realm = section.matching("realm", false, REALM, REALM_ALLOWED);
+        if (realm == null && !REALM.matcher(clusterId).matches()) {
+            throw top.refuse(
+                    "clusterId",
+                    clusterId,
+                    "it cannot be the realm of certificates",
+                    "any, if you also set security.realm");
+        }
+        return Optional.of(new SettingsSecurity(
+                SettingsPaths.file(section, "ca"),
+                SettingsPaths.file(section, "certificate"),
+                SettingsPaths.file(section, "key"),
+                realm == null ? clusterId : realm,
+                section.choice("stage", Stage.REQUIRE),
+                section.bool("openMetrics", false),
+                section.whole("reloadMillis", 30_000, 50, 86_400_000)));
+    }
+
+    public TlsFiles files() {
+        return new TlsFiles(FileNames.path(ca), FileNames.path(certificate), FileNames.path(key));
+    }
+
+    String summary() {
+        return "TLS in stage " + stage.name().toLowerCase(Locale.ROOT) + " for realm " + realm + ", with certificate "
+                + certificate + ", key " + key + " and CA " + ca + ", checked for changes every " + reloadMillis + " ms"
+                + (openMetrics ? "; /metrics is open to everyone" : "");
+    }
+}

@@ -1,0 +1,116 @@
+package io.tenure.server;
+
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsSecurity;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.disk.PrivateDirectoryDisk;
+import io.tenure.transport.tls.NodeKeys;
+import io.tenure.transport.tls.NodeTls;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Applies the {@code security} settings of one node, or of a command that acts for it. Without them, it does nothing. Thread-safe. */
+public final class NodeSecurity implements AutoCloseable {
+    private static final int CLIENT_THREADS_MAX = 4;
+
+    /** Compiled code belongs to the process. */
+    private static final AtomicBoolean IS_WARM = new AtomicBoolean();
+
+    /** These start no thread before their first task. */
+    private final ScheduledExecutorService reloads =
+            Executors.newSingleThreadScheduledExecutor(task -> ProcessResources.daemon(task, "tenure-tls-reload"));
+
+    private final ExecutorService workers =
+            Executors.newCachedThreadPool(task -> ProcessResources.daemon(task, "tenure-tls"));
+
+    private final Settings settings;
+    private final Optional<NodeTls> tls;
+
+    /**
+     * Loads the certificates, and starts the threads for handshakes and reloads.
+     *
+     * @throws io.tenure.config.SettingsException if the files cannot be used; the message names the file, the cause and the remedy
+     */
+    public NodeSecurity(Settings settings) {
+        this.settings = settings;
+        tls = settings.security().map(this::start);
+    }
+
+    private NodeTls start(SettingsSecurity security) {
+        NodeKeys.Source source = new NodeKeys.Source(
+                security.files(),
+                security.realm(),
+                Stream.of(
+                                settings.self().peer().host(),
+                                settings.self().client().host())
+                        .distinct()
+                        .toList());
+        NodeTls loaded;
+        try {
+            loaded = new NodeTls(
+                    source,
+                    new NodeTls.Rules(
+                            security.stage().acceptsPlaintext(),
+                            security.stage().dialsTls()),
+                    reloads);
+        } catch (TlsFileException e) {
+            throw settings.unusableCertificates(e.getMessage());
+        }
+        loaded.reloadEvery(security.reloadMillis());
+        workers.execute(loaded::servePeerHandshakes);
+        // Half of the cores stay free for the event loop and the disk.
+        int clientThreads =
+                Math.max(1, Math.min(CLIENT_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
+        for (int i = 0; i < clientThreads; i++) {
+            workers.execute(loaded::serveClientHandshakes);
+        }
+        return loaded;
+    }
+
+    /** Warms up the ciphers in the background, once in a process. */
+    void warmUp() {
+        tls.filter(any -> IS_WARM.compareAndSet(false, true)).ifPresent(node -> workers.execute(node::warmUp));
+    }
+
+    public Optional<NodeTls> tls() {
+        return tls;
+    }
+
+    /** How the node connects to other nodes. */
+    public Dialer dialer() {
+        return tls.map(NodeTls::dialer).orElse(Dialer.PLAINTEXT);
+    }
+
+    /** The numbers that the node adds to its status. */
+    Map<String, LongSupplier> statusNumbers() {
+        return tls.map(node -> Map.<String, LongSupplier>of(
+                        "certificateExpiresSeconds",
+                        () -> node.keys().certificateExpiry().getEpochSecond(),
+                        "caExpiresSeconds",
+                        () -> node.keys().caExpiry().getEpochSecond(),
+                        "securityStage",
+                        settings.security().orElseThrow().stage()::number,
+                        "plaintextConnections",
+                        node::plaintextConnections))
+                .orElse(Map.of());
+    }
+
+    /** With {@code security}, only its owner may enter the node's data directory, whether it exists or the returned disk creates it. */
+    public static Disk withPrivateDirectory(Disk disk, Settings settings) {
+        return settings.security().isEmpty() ? disk : new PrivateDirectoryDisk(disk, settings.nodeFolder());
+    }
+
+    @Override
+    public void close() {
+        reloads.shutdownNow();
+        workers.shutdownNow();
+    }
+}

@@ -1,0 +1,36 @@
+package io.tenure.transport;
+
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import java.util.function.Supplier;
+
+/**
+ * What a {@link Listener} must know of its port.
+ *
+ * @param who who is expected to connect, for messages
+ * @param connectionsMax how many connections the port serves at once
+ * @param spareConnections how many more may be open, for example to be told that the port is full. Each uses a file descriptor, which the
+ *     node also needs for its files, so any further connection waits until another has closed.
+ * @param readSizes how much is read from a connection at once. Netty ignores a change after the first read.
+ */
+public record PortRules(
+        String who, Kind kind, int connectionsMax, int spareConnections, Supplier<RecvByteBufAllocator> readSizes) {
+    /** What differs between ports before a connection has authenticated. */
+    public enum Kind {
+        /** Only a node's certificate authenticates. */
+        PEERS,
+        /** The port sees only the first few bytes, which must have the token. */
+        CLIENTS,
+        /** The port itself limits the headers, which must have the token, and keeps no body without one. */
+        HTTP
+    }
+
+    /** A port for clients that has no spare connections. */
+    public PortRules(String who, int connectionsMax) {
+        this(who, Kind.CLIENTS, connectionsMax, 0, AdaptiveRecvByteBufAllocator::new);
+    }
+
+    int openMax() {
+        return connectionsMax + spareConnections;
+    }
+}

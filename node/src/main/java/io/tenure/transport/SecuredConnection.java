@@ -1,0 +1,348 @@
+package io.tenure.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.security.Identity;
+import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsEstablished;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+
+/**
+ * An accepted connection of a node that has the {@code security} setting. It recognizes TLS by the first byte, adds the port's handlers
+ * once the identity is known, and limits time and bytes until the connection has authenticated. Confined to the event loop.
+ */
+final class SecuredConnection extends ChannelInboundHandlerAdapter implements ChannelSecurity {
+    static final long STRANGER_MILLIS_MAX = 10_000;
+    static final int STRANGER_BYTES_MAX = 4 << 10;
+
+    /** A client may send requests right after its token. They wait this long for the port to get to the token. */
+    private static final long EXCESS_MILLIS_MAX = 2_000;
+
+    /** The type of a TLS handshake record. No frame, Redis command or HTTP request begins with it. */
+    private static final byte TLS_FIRST_BYTE = 0x16;
+
+    /** What the connections of a port share. */
+    record Port(
+            Network network,
+            NodeTls tls,
+            PortRules rules,
+            Strangers strangers,
+            RateLimitedLog log,
+            Consumer<SocketChannel> setUp) {}
+
+    private enum State {
+        AWAITING_FIRST_BYTE,
+        IN_HANDSHAKE,
+        IDENTIFIED,
+        /** The port's handlers are in the pipeline. */
+        SERVED
+    }
+
+    private final Port port;
+    private final SocketChannel channel;
+
+    /** Null on the peer port, whose connections the budget for clients must never close. */
+    private final ClientMemory.Account memory;
+
+    /** Bytes that the port's handlers may not have yet. */
+    private final ArrayDeque<ByteBuf> held = new ArrayDeque<>(1);
+
+    private ChannelHandlerContext context;
+    private State state = State.AWAITING_FIRST_BYTE;
+    private Identity identity = Identity.NOBODY;
+    private ScheduledFuture<?> deadline;
+    private long allowedBytes;
+    private long heldBytes;
+    private long countedBytes;
+    private boolean isAuthenticated;
+    private boolean isOverAllowance;
+    private boolean hasInputEnded;
+    private boolean isInputEndReported;
+
+    SecuredConnection(Port port, SocketChannel channel) {
+        this.port = port;
+        this.channel = channel;
+        PortRules.Kind kind = port.rules().kind();
+        memory = kind == PortRules.Kind.PEERS ? null : port.network().memory().openForStranger(channel);
+        allowedBytes = kind == PortRules.Kind.HTTP ? Long.MAX_VALUE : STRANGER_BYTES_MAX;
+    }
+
+    @Override
+    public Identity identity() {
+        return identity;
+    }
+
+    @Override
+    public void onAuthenticated() {
+        if (isAuthenticated) {
+            return;
+        }
+        isAuthenticated = true;
+        allowedBytes = Long.MAX_VALUE;
+        port.strangers().remove(channel);
+        cancelDeadline();
+        if (memory != null) {
+            memory.onAuthenticated();
+        }
+        if (isOverAllowance) {
+            // The caller is in the middle of reading.
+            channel.eventLoop().execute(this::resume);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The socket's output ends whether or not this is sent.
+    public void beforeOutputShutdown() {
+        if (channel.pipeline().context(SslHandler.class) != null) {
+            channel.pipeline().get(SslHandler.class).closeOutbound();
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        channel.attr(KEY).set(this);
+        // A client may close its side before the port has said whether it allows that.
+        channel.config().setAllowHalfClosure(true);
+        port.strangers().add(channel);
+        // While plaintext is accepted, an idle connection in a client's pool stays open, as it did before.
+        if (!port.tls().rules().acceptsPlaintext()) {
+            setDeadline(STRANGER_MILLIS_MAX);
+        }
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        // The port's handlers get this event when they are added.
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (isAuthenticated && state == State.SERVED && held.isEmpty()) {
+            ctx.fireChannelRead(bytes);
+        } else if (!bytes.isReadable() || !channel.isOpen()) {
+            bytes.release();
+        } else if (state == State.AWAITING_FIRST_BYTE && bytes.getByte(bytes.readerIndex()) == TLS_FIRST_BYTE) {
+            beginHandshake(bytes);
+        } else {
+            if (state == State.AWAITING_FIRST_BYTE) {
+                identify(port.tls().rules().acceptsPlaintext() ? Identity.PLAINTEXT : Identity.NEEDS_TLS);
+            }
+            held.add(bytes);
+            heldBytes += bytes.capacity();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (state == State.SERVED) {
+            deliver();
+        } else {
+            count();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof TlsEstablished established) {
+            identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            HalfClosure.keepWritable(channel);
+            onInputEnded();
+        } else if (event instanceof SslCloseCompletionEvent closeNotify && closeNotify.isSuccess()) {
+            onInputEnded();
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof SSLException) {
+            port.log()
+                    .warn(
+                            "TLS with {} failed on the port for {}: {}",
+                            channel.remoteAddress(),
+                            port.rules().who(),
+                            cause.getMessage());
+            // A handshake closes the connection itself, after its alert.
+            if (state != State.IN_HANDSHAKE) {
+                close();
+            }
+        } else if (state == State.SERVED) {
+            ctx.fireExceptionCaught(cause);
+        } else {
+            if (!(cause instanceof IOException)) {
+                port.log()
+                        .warn(
+                                "closed connection {} on the port for {}",
+                                channel.remoteAddress(),
+                                port.rules().who(),
+                                cause);
+            }
+            close();
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        cancelDeadline();
+        held.forEach(ByteBuf::release);
+        held.clear();
+    }
+
+    private void beginHandshake(ByteBuf bytes) {
+        state = State.IN_HANDSHAKE;
+        if (deadline == null) {
+            setDeadline(STRANGER_MILLIS_MAX);
+        }
+        channel.pipeline()
+                .addFirst(port.tls().accept(channel, port.rules().kind() == PortRules.Kind.PEERS))
+                .fireChannelRead(bytes);
+    }
+
+    private void identify(Identity found) {
+        identity = found;
+        state = State.IDENTIFIED;
+        boolean isPeerPort = port.rules().kind() == PortRules.Kind.PEERS;
+        if (found.equals(Identity.PLAINTEXT) || (isPeerPort ? found.equals(Identity.NODE) : !found.isAnonymous())) {
+            onAuthenticated();
+        }
+        if (found.equals(Identity.PLAINTEXT) && !isPeerPort) {
+            port.tls().countPlaintext(channel);
+        }
+        if (channel.isOpen()) {
+            port.strangers().beforeServing(channel);
+            // By then, the port has heard of a connection that was closed to make room for this one.
+            channel.eventLoop().execute(this::serve);
+        }
+    }
+
+    private void serve() {
+        if (!channel.isActive()) {
+            return;
+        }
+        state = State.SERVED;
+        try {
+            channel.config().setAllowHalfClosure(false);
+            port.setUp().accept(channel);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+        context.fireChannelActive();
+        deliver();
+    }
+
+    private void resume() {
+        isOverAllowance = false;
+        if (channel.isActive()) {
+            // The port turns it off again if it has no capacity for the bytes that it gets now.
+            channel.config().setAutoRead(!hasInputEnded);
+            deliver();
+        }
+    }
+
+    /** Gives the port the bytes that it may have, and then the end of the input. */
+    private void deliver() {
+        while (!held.isEmpty() && allowedBytes > 0) {
+            ByteBuf next = held.peek();
+            if (next.readableBytes() > allowedBytes) {
+                next = next.readBytes((int) allowedBytes);
+            } else {
+                heldBytes -= held.remove().capacity();
+            }
+            allowedBytes -= next.readableBytes();
+            context.fireChannelRead(next);
+        }
+        if (!held.isEmpty()) {
+            onOverAllowance();
+        }
+        count();
+        context.fireChannelReadComplete();
+        if (isOverAllowance && !isAuthenticated) {
+            channel.config().setAutoRead(false);
+        } else if (hasInputEnded && held.isEmpty() && !isInputEndReported) {
+            isInputEndReported = true;
+            reportInputEnd();
+        }
+    }
+
+    private void onOverAllowance() {
+        if (!isOverAllowance) {
+            isOverAllowance = true;
+            setDeadline(Math.min(deadline.getDelay(TimeUnit.MILLISECONDS), EXCESS_MILLIS_MAX));
+        }
+    }
+
+    private void onInputEnded() {
+        hasInputEnded = true;
+        if (state == State.AWAITING_FIRST_BYTE) {
+            close();
+        } else if (state == State.SERVED) {
+            deliver();
+        }
+    }
+
+    private void reportInputEnd() {
+        if (channel.config().isAllowHalfClosure()) {
+            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        } else {
+            close();
+        }
+    }
+
+    private void count() {
+        if (memory != null) {
+            long bytes = heldBytes + NodeTls.heldBytes(channel);
+            if (bytes != countedBytes) {
+                long addedBytes = bytes - countedBytes;
+                countedBytes = bytes;
+                memory.add(addedBytes);
+            }
+        }
+    }
+
+    private void setDeadline(long millis) {
+        cancelDeadline();
+        deadline = channel.eventLoop().schedule(this::onDeadline, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void onDeadline() {
+        // An idle connection of a health check is no reason for a warning.
+        if (port.rules().kind() != PortRules.Kind.HTTP || state != State.SERVED) {
+            String reason = isOverAllowance
+                    ? "it sent more than " + STRANGER_BYTES_MAX + " bytes before it authenticated"
+                    : "it did not authenticate within " + STRANGER_MILLIS_MAX + " ms";
+            port.log()
+                    .warn(
+                            "closed connection {} on the port for {}: {}",
+                            channel.remoteAddress(),
+                            port.rules().who(),
+                            reason);
+        }
+        close();
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    private void close() {
+        channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+}

@@ -1,0 +1,135 @@
+package io.tenure.transport.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tenure.protocol.tls.CertificateName;
+import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** Drives an {@link SSLEngine} through its handshake, as far as the received bytes allow. One thread at a time may use it. */
+final class HandshakeSteps {
+    /** The most that the other side may send during a handshake. A chain of three RSA certificates has about 5 KiB. */
+    static final int INPUT_BYTES_MAX = 32 << 10;
+
+    /** Checks a certificate after the handshake. A resumed session has not passed the trust manager. */
+    @FunctionalInterface
+    interface Check {
+        void verify(X509Certificate[] chain) throws CertificateException;
+    }
+
+    /**
+     * What a step has produced.
+     *
+     * @param established null unless the handshake is complete
+     * @param failure null unless the handshake has failed; the output is then an alert
+     */
+    record Result(ByteBuf output, Session established, String failure) {}
+
+    /** A complete handshake; {@code rest} has the bytes that arrived after it. */
+    record Session(SSLEngine engine, Optional<CertificateName> name, ByteBuf rest) {}
+
+    private final Supplier<SSLEngine> engines;
+    private final Check check;
+    private final ByteBuf input = Unpooled.buffer(0);
+    private SSLEngine engine;
+
+    HandshakeSteps(Supplier<SSLEngine> engines, Check check) {
+        this.engines = engines;
+        this.check = check;
+    }
+
+    /** Continues with more bytes. It takes milliseconds of CPU time, and throws nothing. */
+    Result advance(ByteBuf received) {
+        input.writeBytes(received, received.readerIndex(), received.readableBytes());
+        ByteBuf output = Unpooled.buffer(0);
+        try {
+            if (engine == null) {
+                engine = engines.get();
+                engine.beginHandshake();
+            }
+            return new Result(output, exchange(output) ? new Session(engine, verifiedName(), input) : null, null);
+        } catch (SSLException | CertificateException | RuntimeException e) {
+            return new Result(withAlert(output), null, TlsErrors.inWords(e));
+        }
+    }
+
+    /** Returns whether the handshake is complete. */
+    private boolean exchange(ByteBuf output) throws SSLException {
+        ByteBuffer scratch = newScratch();
+        while (true) {
+            for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
+                task.run();
+            }
+            SSLEngineResult result = engine.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP
+                    ? unwrap(scratch)
+                    : wrap(scratch, output);
+            if (result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW) {
+                return false;
+            }
+            if (result.getStatus() != SSLEngineResult.Status.OK
+                    || result.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
+                throw new SSLException("the other side has ended the TLS handshake");
+            }
+            if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
+                return true;
+            }
+        }
+    }
+
+    private SSLEngineResult unwrap(ByteBuffer scratch) throws SSLException {
+        SSLEngineResult result = engine.unwrap(input.nioBuffer(), scratch.clear());
+        input.skipBytes(result.bytesConsumed());
+        boolean isPartial = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW;
+        if ((isPartial ? input.writerIndex() : input.readerIndex()) > INPUT_BYTES_MAX) {
+            throw new SSLException("its TLS handshake is larger than " + (INPUT_BYTES_MAX >> 10) + " KiB");
+        }
+        return result;
+    }
+
+    private SSLEngineResult wrap(ByteBuffer scratch, ByteBuf output) throws SSLException {
+        SSLEngineResult result = engine.wrap(ByteBuffer.allocate(0), scratch.clear());
+        output.writeBytes(scratch.flip());
+        return result;
+    }
+
+    private ByteBuffer newScratch() {
+        return ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    }
+
+    private Optional<CertificateName> verifiedName() throws CertificateException {
+        X509Certificate[] chain;
+        try {
+            var shown = engine.getSession().getPeerCertificates();
+            chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty(); // Only a client may come without a certificate.
+        }
+        check.verify(chain);
+        return CertificateName.of(chain[0]);
+    }
+
+    private ByteBuf withAlert(ByteBuf output) {
+        if (engine == null) {
+            return output;
+        }
+        engine.closeOutbound();
+        ByteBuffer scratch = newScratch();
+        try {
+            while (!engine.isOutboundDone() && wrap(scratch, output).bytesProduced() > 0) {
+                // The alert may follow records that were ready before the failure.
+            }
+            return output;
+        } catch (SSLException e) {
+            return Unpooled.EMPTY_BUFFER; // The other side learns of the failure when the connection closes.
+        }
+    }
+}

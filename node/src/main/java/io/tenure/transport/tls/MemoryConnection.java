@@ -1,0 +1,77 @@
+package io.tenure.transport.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
+import javax.net.ssl.SSLException;
+
+/** A TLS connection from a node to itself, without a socket. It tests certificates, and warms up the code. Confined to one thread. */
+final class MemoryConnection implements AutoCloseable {
+    private final EmbeddedChannel client;
+    private final EmbeddedChannel server;
+    private Throwable failure;
+
+    /** Completes the handshake of a client that dials {@code host}. */
+    MemoryConnection(NodeKeys keys, String host) throws SSLException {
+        HandshakeSteps accepting = new HandshakeSteps(keys::newServerEngine, chain -> keys.verify(chain, false));
+        HandshakeSteps dialing =
+                new HandshakeSteps(() -> keys.newClientEngine(host, -1), chain -> keys.verify(chain, true));
+        server = new EmbeddedChannel(new TlsHandshake(accepting, Runnable::run, false), new Sink());
+        client = new EmbeddedChannel(new TlsHandshake(dialing, Runnable::run, true), new Sink());
+        exchange();
+        if (failure != null) {
+            close();
+            throw new SSLException(failure.getMessage(), failure);
+        }
+    }
+
+    /** Sends so many bytes in each direction. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A void promise.
+    void send(int bytes) {
+        client.writeAndFlush(client.alloc().ioBuffer(bytes).writeZero(bytes), client.voidPromise());
+        server.writeAndFlush(server.alloc().ioBuffer(bytes).writeZero(bytes), server.voidPromise());
+        exchange();
+    }
+
+    private void exchange() {
+        boolean hasMoved = true;
+        while (hasMoved && failure == null) {
+            hasMoved = move(client, server);
+            hasMoved |= move(server, client);
+        }
+    }
+
+    private boolean move(EmbeddedChannel from, EmbeddedChannel to) {
+        from.runPendingTasks();
+        boolean hasMoved = false;
+        for (ByteBuf sent = from.readOutbound(); sent != null; sent = from.readOutbound()) {
+            if (failure == null) {
+                // A socket reads into direct buffers, for which the JDK has other code.
+                to.writeInbound(to.alloc().ioBuffer(sent.readableBytes()).writeBytes(sent));
+            }
+            sent.release();
+            hasMoved = true;
+        }
+        return hasMoved;
+    }
+
+    @Override
+    public void close() {
+        client.finishAndReleaseAll();
+        server.finishAndReleaseAll();
+    }
+
+    private final class Sink extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ReferenceCountUtil.release(message);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            failure = failure == null ? cause : failure;
+        }
+    }
+}

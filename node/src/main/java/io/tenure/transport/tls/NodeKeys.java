@@ -1,0 +1,215 @@
+package io.tenure.transport.tls;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.protocol.tls.TlsKeys;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.X509TrustManager;
+
+/** One version of a node's certificate files, which is known to work. Immutable. */
+public final class NodeKeys {
+    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final int DIGITAL_SIGNATURE_BIT = 0;
+    private static final Set<Integer> DNS_AND_IP_NAME_TYPES = Set.of(2, 7);
+
+    /** What the JDK passes to a trust manager in TLS 1.3, which does not tie the key exchange to the certificate. */
+    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+
+    /**
+     * The files of a node, and what they must be fit for.
+     *
+     * @param hosts the hosts at which others reach the node
+     */
+    public record Source(TlsFiles files, String realm, List<String> hosts) {}
+
+    private final TlsKeys keys;
+    private final X509TrustManager trust;
+    private final SslContext server;
+    private final SslContext client;
+
+    private NodeKeys(TlsKeys keys) throws TlsFileException {
+        this.keys = keys;
+        trust = keys.trust();
+        server = keys.serverContext();
+        client = keys.clientContext();
+    }
+
+    /** Reads the files, and checks everything that a peer or client will check. It blocks. */
+    public static NodeKeys load(Source source) throws TlsFileException {
+        return of(source, source.files().load());
+    }
+
+    private static NodeKeys of(Source source, TlsKeys read) throws TlsFileException {
+        requireValidNow(source.files(), read);
+        requireNodeOf(source, read);
+        requireUsages(source.files(), read.chain().get(0));
+        NodeKeys loaded = new NodeKeys(read);
+        loaded.requireTrusted(source.files());
+        for (String host : source.hosts()) {
+            loaded.requireHandshake(source.files(), host);
+        }
+        return loaded;
+    }
+
+    /** Like {@link #load}, but returns this object if the contents of the files are the same. */
+    NodeKeys reload(Source source) throws TlsFileException {
+        TlsKeys read = source.files().load();
+        requireValidNow(source.files(), read);
+        return read.equals(keys) ? this : of(source, read);
+    }
+
+    /** When the node's certificate expires, or an intermediate one if that is earlier. */
+    public Instant certificateExpiry() {
+        return earliestExpiry(keys.chain());
+    }
+
+    /** When the first certificate of the CA file expires. */
+    public Instant caExpiry() {
+        return earliestExpiry(keys.authorities());
+    }
+
+    boolean hasSameCertificate(NodeKeys other) {
+        return keys.chain().equals(other.keys.chain());
+    }
+
+    boolean hasSameAuthorities(NodeKeys other) {
+        return keys.authorities().equals(other.keys.authorities());
+    }
+
+    SSLEngine newServerEngine() {
+        return server.newEngine(ByteBufAllocator.DEFAULT);
+    }
+
+    SSLEngine newClientEngine(String host, int port) {
+        return client.newEngine(ByteBufAllocator.DEFAULT, host, port);
+    }
+
+    /** Checks that a certificate is valid now, and is signed by one of the CAs. */
+    void verify(X509Certificate[] chain, boolean isOfServer) throws CertificateException {
+        if (isOfServer) {
+            trust.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        } else {
+            trust.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+        }
+    }
+
+    private static Instant earliestExpiry(List<X509Certificate> certificates) {
+        return certificates.stream()
+                .map(NodeKeys::expiryOf)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private static Instant expiryOf(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    private static void requireValidNow(TlsFiles files, TlsKeys keys) throws TlsFileException {
+        Instant now = Instant.now();
+        Instant begin = keys.chain().get(0).getNotBefore().toInstant();
+        Instant end = earliestExpiry(keys.chain());
+        if (now.isAfter(end)) {
+            throw new TlsFileException(files.certificate() + " expired at " + end + "; issue a new certificate");
+        }
+        if (now.isBefore(begin)) {
+            throw new TlsFileException(files.certificate() + " is not valid before " + begin
+                    + "; check the clocks of this machine and of the issuer");
+        }
+        if (keys.authorities().stream().map(NodeKeys::expiryOf).allMatch(now::isAfter)) {
+            throw new TlsFileException(files.ca() + " expired at " + earliestExpiry(keys.authorities())
+                    + "; create a new CA, and issue new certificates");
+        }
+    }
+
+    private static void requireNodeOf(Source source, TlsKeys keys) throws TlsFileException {
+        String needed = new CertificateName(source.realm(), CertificateName.Role.NODE, "").toUri();
+        String file = String.valueOf(source.files().certificate());
+        CertificateName name = keys.name()
+                .orElseThrow(() ->
+                        new TlsFileException(file + " names no role, or several; issue a certificate that has the URI "
+                                + needed + " among its subject alternative names"));
+        if (name.role() != CertificateName.Role.NODE) {
+            throw new TlsFileException(file + " is not a node's certificate, but that of " + name.toUri()
+                    + "; use a certificate for " + needed);
+        }
+        if (!name.realm().equals(source.realm())) {
+            throw new TlsFileException(file + " belongs to realm " + name.realm() + ", but this node's realm is "
+                    + source.realm() + "; set security.realm: " + name.realm()
+                    + " if it is the right certificate, for example after a restore");
+        }
+    }
+
+    private static void requireUsages(TlsFiles files, X509Certificate certificate) throws TlsFileException {
+        List<String> extended;
+        try {
+            extended = certificate.getExtendedKeyUsage();
+        } catch (CertificateParsingException e) {
+            throw new TlsFileException(files.certificate() + " has an invalid extended key usage; issue it again", e);
+        }
+        boolean[] usage = certificate.getKeyUsage();
+        String missing = usage != null && !usage[DIGITAL_SIGNATURE_BIT]
+                ? "digitalSignature"
+                : extended != null && !extended.contains(SERVER_AUTH)
+                        ? "serverAuth"
+                        : extended != null && !extended.contains(CLIENT_AUTH) ? "clientAuth" : null;
+        if (missing != null) {
+            throw new TlsFileException(
+                    files.certificate() + " lacks the key usage " + missing
+                            + "; a node both accepts and opens connections, so issue it with digitalSignature, serverAuth and clientAuth");
+        }
+    }
+
+    private void requireTrusted(TlsFiles files) throws TlsFileException {
+        try {
+            verify(keys.chain().toArray(X509Certificate[]::new), true);
+        } catch (CertificateException e) {
+            throw new TlsFileException(
+                    files.certificate() + " is not signed by a CA in " + files.ca() + "; its issuer is "
+                            + keys.chain().get(0).getIssuerX500Principal()
+                            + ". Add that CA to the CA file, or append the intermediate certificates to the certificate file",
+                    e);
+        }
+    }
+
+    /** The JDK has no public way to match a host name other than a handshake. */
+    private void requireHandshake(TlsFiles files, String host) throws TlsFileException {
+        try {
+            new MemoryConnection(this, host).close();
+        } catch (SSLException e) {
+            boolean isName = String.valueOf(e.getMessage()).matches(".*No (subject alternative|name matching).*");
+            throw new TlsFileException(
+                    files.certificate()
+                            + (isName
+                                    ? " is not valid for " + host
+                                            + ", at which others reach this node; it is valid for " + hostNames()
+                                            + ". Issue a certificate for that host, or change the node's addresses"
+                                    : " cannot be used for TLS with host " + host + ": " + e.getMessage()),
+                    e);
+        }
+    }
+
+    private String hostNames() {
+        try {
+            String names = keys.chain().get(0).getSubjectAlternativeNames().stream()
+                    .filter(name -> DNS_AND_IP_NAME_TYPES.contains(name.get(0)))
+                    .map(name -> name.get(1).toString())
+                    .collect(Collectors.joining(", "));
+            return names.isEmpty() ? "no host" : names;
+        } catch (CertificateParsingException e) {
+            throw new IllegalStateException("the role was read from the same names", e);
+        }
+    }
+}

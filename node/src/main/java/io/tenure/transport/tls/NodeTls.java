@@ -1,0 +1,217 @@
+package io.tenure.transport.tls;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.tenure.protocol.tls.CertificateName;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.TlsFileException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds TLS to the connections of one node, and reloads its certificates. Its owner supplies the threads. Thread-safe. */
+public final class NodeTls {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NodeTls.class);
+
+    /** Connections to other nodes are closed this far apart, so that a majority stays connected. */
+    private static final long RECONNECT_PAUSE_MILLIS = 500;
+
+    /** An estimate of the memory that an engine, its session and its ciphers use. */
+    private static final int ENGINE_BYTES = 12 << 10;
+
+    /** The JVM uses the CPU's AES instructions only in code that its second compiler has compiled, which takes so many calls. */
+    private static final int WARMUP_RECORDS = 8_000;
+
+    private static final int WARMUP_RECORD_BYTES = 80;
+
+    /** What a node does in its stage of the move to TLS. */
+    public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
+
+    /** The certificate that the other side of an open connection has shown. */
+    private record Shown(List<X509Certificate> chain, boolean isDialed) {}
+
+    private final NodeKeys.Source source;
+    private final Rules rules;
+    private final Map<Channel, Shown> connections = new ConcurrentHashMap<>();
+    private final AtomicInteger plaintextConnections = new AtomicInteger();
+    private final ScheduledExecutorService reloads;
+
+    /** Peers have their own queue, so that they never wait behind a burst of clients. */
+    private final HandshakeQueue peerSteps = new HandshakeQueue();
+
+    private final HandshakeQueue clientSteps = new HandshakeQueue();
+
+    private volatile NodeKeys keys;
+
+    /** Why the last reload failed, or null. Only the reload thread writes it. */
+    private volatile String problem;
+
+    /**
+     * Loads the files. It blocks.
+     *
+     * @param reloads a single thread that may block
+     */
+    public NodeTls(NodeKeys.Source source, Rules rules, ScheduledExecutorService reloads) throws TlsFileException {
+        this.source = source;
+        this.rules = rules;
+        this.reloads = reloads;
+        keys = NodeKeys.load(source);
+    }
+
+    /** From now on, reads the files again at this interval. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A reload logs its own failures.
+    public void reloadEvery(int millis) {
+        reloads.scheduleWithFixedDelay(this::reload, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs the handshakes of the peer port and of outgoing connections, until the thread is interrupted. */
+    public void servePeerHandshakes() {
+        peerSteps.serve();
+    }
+
+    /** Runs the handshakes of the other ports, until the thread is interrupted. Several threads may call it. */
+    public void serveClientHandshakes() {
+        clientSteps.serve();
+    }
+
+    /** Has the JVM compile the ciphers, so that the first large writes do not hold up the event loop. It takes about a second. */
+    public void warmUp() {
+        try (MemoryConnection connection =
+                new MemoryConnection(keys, source.hosts().get(0))) {
+            connection.send(2 * TlsRecords.SLICE_BYTES);
+            for (int i = 0; i < WARMUP_RECORDS; i++) {
+                connection.send(WARMUP_RECORD_BYTES + i % WARMUP_RECORD_BYTES);
+            }
+        } catch (SSLException e) {
+            LOGGER.warn("the warm-up of TLS failed, so this node may be slow at first: {}", e.getMessage());
+        }
+    }
+
+    /** The certificates that are in use. */
+    public NodeKeys keys() {
+        return keys;
+    }
+
+    /** Whether the files could not be used when they were last read. */
+    public boolean isReloadFailing() {
+        return problem != null;
+    }
+
+    public Rules rules() {
+        return rules;
+    }
+
+    /** How the node opens connections: in plaintext until its stage says otherwise. */
+    public Dialer dialer() {
+        return rules.dialsTls() ? this::dial : Dialer.PLAINTEXT;
+    }
+
+    private void dial(Channel channel, InetSocketAddress address) {
+        HandshakeSteps steps = new HandshakeSteps(
+                () -> keys.newClientEngine(address.getHostString(), address.getPort()),
+                chain -> track(channel, chain, true));
+        channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
+    }
+
+    /** Returns the handler for the front of an accepted connection. It fires {@link TlsEstablished}, or an {@link SSLException}. */
+    public ChannelHandler accept(Channel channel, boolean isPeerPort) {
+        HandshakeSteps steps = new HandshakeSteps(() -> keys.newServerEngine(), chain -> track(channel, chain, false));
+        return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);
+    }
+
+    /** The memory that TLS holds for a connection, apart from unsent bytes. Call it on the connection's event loop. */
+    public static long heldBytes(Channel channel) {
+        ChannelHandler first = channel.pipeline().first();
+        return first instanceof TlsRecords records
+                ? ENGINE_BYTES + records.bufferBytes()
+                : first instanceof TlsHandshake handshake ? ENGINE_BYTES + handshake.bufferBytes() : 0;
+    }
+
+    /** Counts a client that has connected without TLS, until it disconnects. */
+    public void countPlaintext(Channel channel) {
+        plaintextConnections.incrementAndGet();
+        channel.closeFuture().addListener(closed -> plaintextConnections.decrementAndGet());
+    }
+
+    /** The number of clients that are connected without TLS, and are served. */
+    public int plaintextConnections() {
+        return plaintextConnections.get();
+    }
+
+    /** The connection is listed before the check, so a reload at the same time either sees it or has replaced the keys already. */
+    private void track(Channel channel, X509Certificate[] chain, boolean isDialed) throws CertificateException {
+        connections.put(channel, new Shown(List.of(chain), isDialed));
+        channel.closeFuture().addListener(closed -> connections.remove(channel));
+        keys.verify(chain, isDialed);
+    }
+
+    private void reload() {
+        NodeKeys old = keys;
+        try {
+            keys = old.reload(source);
+        } catch (TlsFileException | RuntimeException e) {
+            String cause = e instanceof TlsFileException ? e.getMessage() : e.toString();
+            if (!cause.equals(problem)) {
+                LOGGER.warn("cannot reload the certificates, so this node keeps using those that it has: {}", cause);
+            }
+            problem = cause;
+            return;
+        }
+        if (keys != old || problem != null) {
+            LOGGER.info("reloaded the certificates; this node's certificate expires at {}", keys.certificateExpiry());
+        }
+        problem = null;
+        if (!keys.hasSameAuthorities(old)) {
+            connections.forEach(this::closeIfUntrusted);
+        }
+        if (!keys.hasSameCertificate(old)) {
+            reconnectNodes();
+        }
+    }
+
+    private void closeIfUntrusted(Channel channel, Shown shown) {
+        try {
+            keys.verify(shown.chain().toArray(X509Certificate[]::new), shown.isDialed());
+        } catch (CertificateException e) {
+            LOGGER.warn(
+                    "closed the connection with {} after the CA file changed: {}",
+                    channel.remoteAddress(),
+                    TlsErrors.inWords(e));
+            close(channel);
+        }
+    }
+
+    /** Other nodes must see the new certificate before they stop trusting the CA of the old one. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Closing throws nothing.
+    private void reconnectNodes() {
+        List<Channel> withNodes = connections.entrySet().stream()
+                .filter(each -> CertificateName.of(each.getValue().chain().get(0))
+                        .filter(name -> name.role() == CertificateName.Role.NODE)
+                        .isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+        LOGGER.info(
+                "reopening {} connections with other nodes, one at a time, so that they use the new certificate",
+                withNodes.size());
+        for (int i = 0; i < withNodes.size(); i++) {
+            Channel channel = withNodes.get(i);
+            reloads.schedule(() -> close(channel), i * RECONNECT_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static void close(Channel channel) {
+        if (channel.isOpen()) {
+            channel.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        }
+    }
+}

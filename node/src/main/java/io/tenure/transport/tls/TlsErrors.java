@@ -1,0 +1,56 @@
+package io.tenure.transport.tls;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.OneLine;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Explains why TLS with the other side of a connection has failed, for a node's log. */
+final class TlsErrors {
+    /** A node without TLS takes the handshake for an invalid frame, and closes the connection. */
+    static final String CLOSED =
+            "it closed the connection during the TLS handshake; check that it has the security setting, in any stage";
+
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
+
+    private TlsErrors() {}
+
+    static String inWords(Throwable failure) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            causes.add(cause);
+        }
+        if (causes.stream().anyMatch(CertificateExpiredException.class::isInstance)) {
+            return "its certificate has expired";
+        }
+        if (causes.stream().anyMatch(CertificateNotYetValidException.class::isInstance)) {
+            return "its certificate is not valid yet; check the clocks of both machines";
+        }
+        if (causes.stream()
+                .anyMatch(cause ->
+                        cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException)) {
+            return "its certificate is not signed by a CA that this node trusts (security.ca)";
+        }
+        if (causes.stream().anyMatch(NotSslRecordException.class::isInstance)) {
+            return "it has sent bytes that are not TLS";
+        }
+        String message = String.valueOf(failure.getMessage());
+        Matcher alert = CERTIFICATE_ALERT.matcher(message);
+        if (alert.find()) {
+            return "it does not accept this node's certificate (TLS alert " + alert.group(1)
+                    + "); its log or output has the cause";
+        }
+        if (message.contains("protocol versions") || message.contains("Client requested protocol")) {
+            return "it does not offer TLS 1.3, which is the only version that Tenure supports";
+        }
+        return OneLine.of(message, Limits.REASON_CHARS_MAX);
+    }
+}

@@ -1,0 +1,175 @@
+package io.tenure.transport.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.CoalescingBufferQueue;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Promise;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * Encrypts and decrypts a connection whose handshake is complete. It adds to Netty's handler what the event loop of a node needs: a
+ * large write is encrypted in slices, records without data are limited, and closing never waits. Confined to the event loop.
+ */
+final class TlsRecords extends SslHandler {
+    /** So much is encrypted before the event loop serves its timers and other sockets. */
+    static final int SLICE_BYTES = 128 << 10;
+
+    /** Session tickets and key updates. Each takes CPU time, but reaches no handler that would limit it. */
+    static final int EMPTY_RECORDS_MAX = 32;
+
+    private static final long EMPTY_RECORDS_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** What was written beyond the current slice. */
+    private CoalescingBufferQueue backlog;
+
+    private int sliceBytes;
+    private boolean isSliceScheduled;
+    private long emptySinceNanos = System.nanoTime();
+    private int emptyRecords;
+    private final DataProbe probe = new DataProbe();
+
+    TlsRecords(SSLEngine engine) {
+        super(engine);
+    }
+
+    /** The received bytes that are not a whole record yet. Bytes that wait to be sent count as the channel's pending bytes. */
+    int bufferBytes() {
+        return internalBuffer().capacity();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
+        backlog = new CoalescingBufferQueue(ctx.channel(), 1, true);
+        // Otherwise the superclass would begin another handshake.
+        ((Promise<Channel>) handshakeFuture()).setSuccess(ctx.channel());
+        super.handlerAdded(ctx);
+        ctx.pipeline().addAfter(ctx.name(), null, probe);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws SSLException {
+        if (sslCloseFuture().isDone() || !ctx.channel().isOpen()) {
+            in.skipBytes(in.readableBytes());
+            return;
+        }
+        int before = in.readableBytes();
+        probe.hasSeenData = false;
+        super.decode(ctx, in, out);
+        if (!probe.hasSeenData && in.readableBytes() < before) {
+            onEmptyRecord(ctx);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The exception reports the failure.
+    private void onEmptyRecord(ChannelHandlerContext ctx) throws SSLException {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - emptySinceNanos >= EMPTY_RECORDS_PERIOD_NANOS) {
+            emptySinceNanos = nowNanos;
+            emptyRecords = 0;
+        }
+        if (++emptyRecords > EMPTY_RECORDS_MAX) {
+            ctx.close();
+            throw new SSLException(
+                    "it has sent more than " + EMPTY_RECORDS_MAX + " TLS records without data within a minute");
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        try {
+            super.channelRead(ctx, message);
+        } catch (DecoderException e) {
+            // A server that refuses this node's certificate says so only now, because a client ends its handshake
+            // first.
+            ctx.fireExceptionCaught(
+                    e.getCause() instanceof SSLException cause ? new SSLException(TlsErrors.inWords(cause), cause) : e);
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
+        ByteBuf bytes = (ByteBuf) message;
+        if (ctx.channel().isOpen() && (!backlog.isEmpty() || bytes.readableBytes() > SLICE_BYTES - sliceBytes)) {
+            backlog.add(bytes, promise);
+        } else {
+            sliceBytes += bytes.readableBytes();
+            super.write(ctx, bytes, promise);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The task reports its own failure.
+    public void flush(ChannelHandlerContext ctx) throws Exception {
+        if (isSliceScheduled) {
+            return;
+        }
+        if (!backlog.isEmpty() && sliceBytes < SLICE_BYTES) {
+            ChannelPromise promise = ctx.newPromise();
+            super.write(ctx, backlog.remove(SLICE_BYTES - sliceBytes, promise), promise);
+        }
+        if (!backlog.isEmpty()) {
+            isSliceScheduled = true;
+            // Unlike a task, a timer that a timer has set runs only after the loop has polled its sockets.
+            ctx.executor().schedule(() -> flushNextSlice(ctx), 0, TimeUnit.NANOSECONDS);
+        }
+        sliceBytes = 0;
+        super.flush(ctx);
+    }
+
+    private void flushNextSlice(ChannelHandlerContext ctx) {
+        isSliceScheduled = false;
+        try {
+            if (ctx.channel().isActive()) {
+                flush(ctx);
+            }
+        } catch (Exception e) {
+            ctx.fireExceptionCaught(e);
+        }
+    }
+
+    /** Like a plaintext connection, it drops what is unsent. The memory budget counts a closed connection as free at once. */
+    @Override
+    @SuppressWarnings(
+            "FutureReturnValueIgnored") // The close_notify is a courtesy, and the other future is the promise.
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
+        if (ctx.channel().isActive() && unsent != null && unsent.totalPendingWriteBytes() == 0) {
+            closeOutbound();
+        }
+        ctx.close(promise);
+        dropBacklog();
+    }
+
+    @Override
+    public void handlerRemoved0(ChannelHandlerContext ctx) throws Exception {
+        dropBacklog();
+        super.handlerRemoved0(ctx);
+    }
+
+    private void dropBacklog() {
+        if (!backlog.isEmpty()) {
+            backlog.releaseAndFailAll(new ClosedChannelException());
+        }
+    }
+
+    /** Notices whether a record had data, which the superclass passes on without saying so. */
+    private static final class DataProbe extends ChannelInboundHandlerAdapter {
+        boolean hasSeenData;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            hasSeenData = true;
+            ctx.fireChannelRead(message);
+        }
+    }
+}
