@@ -2,6 +2,7 @@ package io.tenure.client;
 
 import com.google.protobuf.ByteString;
 import io.netty.util.concurrent.EventExecutor;
+import io.tenure.client.driver.ClientFuture;
 import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
@@ -11,6 +12,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.UsersRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -101,7 +103,7 @@ abstract class Call<T> {
             boolean isForgotten =
                     failed.refusal() == Outcome.SESSION_EXPIRED || failed.refusal() == Outcome.NUMBER_TOO_OLD;
             return new OutcomeUnknownException(
-                    failed.reason(), failed.node(), failed.term(), request, null, isForgotten);
+                    failed.reason(), failed.node(), failed.term(), request, denialIn(failed), isForgotten);
         }
 
         private RequestId requestId(WriteId id) {
@@ -215,6 +217,32 @@ abstract class Call<T> {
             } else if (result instanceof Result.FoundMany found) {
                 future.complete(
                         told.apply(found.versions().stream().map(Versioned::of).toList()));
+            } else {
+                end(refusal((Result.Failed) result));
+            }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return new NotDoneException("not done: " + because, -1, -1, cause);
+        }
+    }
+
+    /** A quorum read of no keys. */
+    static final class ConfirmLeader extends Call<Integer> {
+        ConfirmLeader(long deadlineNanos) {
+            super(deadlineNanos);
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return logic.getMany(now, List.of(), Read.onTheWire(ReadMode.QUORUM), deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.FoundMany found) {
+                future.complete(found.node());
             } else {
                 end(refusal((Result.Failed) result));
             }
@@ -353,11 +381,7 @@ abstract class Call<T> {
                 future.complete(new TransferResult(transferred.leader(), transferred.term()));
                 return;
             }
-            Result.Failed failed = (Result.Failed) result;
-            end(
-                    failed.failure() == Result.Failure.UNKNOWN
-                            ? new OutcomeUnknownException(failed.reason(), failed.node(), failed.term(), null, null)
-                            : refusal(failed));
+            end(refusalOrUnknown((Result.Failed) result));
         }
 
         @Override
@@ -397,6 +421,39 @@ abstract class Call<T> {
         }
     }
 
+    /** One request that lists or changes users. */
+    static final class Users extends Call<ClientReply> {
+        private final UsersRequest request;
+        private final long pauseNanos;
+
+        Users(UsersRequest request, long pauseNanos, long deadlineNanos) {
+            super(deadlineNanos);
+            this.request = request;
+            this.pauseNanos = pauseNanos;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            return logic.users(now, request, pauseNanos, deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Users users) {
+                future.complete(users.reply());
+            } else {
+                end(refusalOrUnknown((Result.Failed) result));
+            }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return request.hasPut() || request.hasRemove()
+                    ? new OutcomeUnknownException("outcome unknown: " + because, -1, -1, null, cause)
+                    : new NotDoneException("not done: " + because, -1, -1, cause);
+        }
+    }
+
     /** A question to one node. Ends with what the node says or with a {@link Result.Failed}. */
     static final class Status extends Call<Result> {
         private final String address;
@@ -429,7 +486,27 @@ abstract class Call<T> {
         }
     }
 
+    /** For a change that has no request ID. */
+    private static TenureException refusalOrUnknown(Result.Failed failed) {
+        return failed.failure() == Result.Failure.UNKNOWN
+                ? new OutcomeUnknownException(failed.reason(), failed.node(), failed.term(), null, denialIn(failed))
+                : refusal(failed);
+    }
+
+    /** Returns null unless the last attempt was denied. */
+    private static DeniedException denialIn(Result.Failed failed) {
+        return failed.refusal() == Outcome.DENIED
+                ? new DeniedException(
+                        "denied: " + failed.reason().replaceFirst("^outcome unknown: .*? denied: ", ""),
+                        failed.node(),
+                        failed.term())
+                : null;
+    }
+
     static TenureException refusal(Result.Failed failed) {
+        if (failed.refusal() == Outcome.DENIED) {
+            return denialIn(failed);
+        }
         return failed.failure() == Result.Failure.INVALID
                 ? new InvalidRequestException(failed.reason(), failed.node(), failed.term())
                 : new NotDoneException(failed.reason(), failed.node(), failed.term(), null);

@@ -4,12 +4,16 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tenure.client.driver.ClientFuture;
+import io.tenure.client.driver.ClientThread;
+import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.driver.HostNames;
 import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.tls.Dialer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -36,13 +40,15 @@ final class ClientLoop implements RequestDriver.Owner {
     private record KnownCluster(String id, List<String> addresses, boolean haveMembersChanged) {}
 
     private final ClientOptions options;
+    /** Null without TLS. */
+    private final CredentialFiles credentials;
     /** The loop of the client whose background client this one runs; null for any other client. */
     private final ClientLoop parent;
 
     private final long startNanos = System.nanoTime();
     private final ClientThread thread;
     private final EventLoop loop;
-    /** Looks names up, which blocks. Without threads while all addresses are numbers. */
+    /** Looks names up and reads credentials, which blocks. It has no threads while neither is needed. */
     private final ExecutorService resolvers;
 
     private final Queue<Call<?>> inbox = new ConcurrentLinkedQueue<>();
@@ -65,7 +71,8 @@ final class ClientLoop implements RequestDriver.Owner {
     private ScheduledFuture<?> wake;
     private long wakeAtNanos = RequestLogic.NEVER;
 
-    ClientLoop(ClientOptions options, ClientThread thread, ClientLoop parent) {
+    ClientLoop(ClientOptions options, CredentialFiles credentials, ClientThread thread, ClientLoop parent) {
+        this.credentials = credentials;
         this.options = options;
         this.parent = parent;
         sessionIndex = parent == null ? new AtomicLong() : parent.sessionIndex;
@@ -75,8 +82,9 @@ final class ClientLoop implements RequestDriver.Owner {
         logic = new RequestLogic(options.attemptTimeout().toNanos(), options.addresses(), new SplittableRandom());
         int connectMillis =
                 (int) Math.min(Integer.MAX_VALUE, options.attemptTimeout().toMillis());
-        driver = new RequestDriver(
-                logic, this, new Channels(loop, thread.transport()), connectMillis, resolvers, new HostNames()::lookUp);
+        Channels channels =
+                new Channels(loop, thread.transport(), credentials == null ? Dialer.PLAINTEXT : credentials);
+        driver = new RequestDriver(logic, this, channels, connectMillis, resolvers, new HostNames()::lookUp);
         thread.join(this);
         // Even a client that is not used yet must follow the members, or its first call may find all its addresses
         // gone.
@@ -94,6 +102,16 @@ final class ClientLoop implements RequestDriver.Owner {
     /** For other clients to share. */
     ClientThread thread() {
         return thread;
+    }
+
+    /** For other clients to share; null without TLS. */
+    CredentialFiles credentials() {
+        return credentials;
+    }
+
+    @Override
+    public Runnable beforeConnecting() {
+        return credentials == null ? null : credentials::refresh;
     }
 
     /** Nanoseconds since this client was made. */

@@ -45,7 +45,7 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
      * @param appliedIndex the index of the last entry that it has applied
      * @param timing its current timing, which adaptive timing may change, or empty if the node is too old to report it
      * @param trouble a problem that limits the node, such as a full disk, or an empty string if there is none
-     * @param numbers further metrics, by name
+     * @param numbers further metrics, by name. It is empty if the caller lacks the monitor role.
      */
     public record Report(
             String role,
@@ -80,7 +80,7 @@ public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes
             this(role, term, leader, leaseLeftMillis, lastIndex, commitIndex, appliedIndex, timing, trouble, Map.of());
         }
 
-        /** Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0. */
+        /** Returns the node's version of Tenure, such as {@code 0.2.0}. It is empty if the node is older than 0.2.0, or sent no metrics. */
         public Optional<String> version() {
             return TenureVersion.reportedIn(numbers);
         }

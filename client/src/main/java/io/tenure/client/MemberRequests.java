@@ -51,6 +51,8 @@ final class MemberRequests {
                 }
                 logic.onReply(loop.now(), last);
                 waitingFor = last.getMembers().getWaitingFor();
+            } catch (DeniedException e) {
+                throw logic.hasBegun() ? unknown(e.getMessage(), last, e) : e;
             } catch (NotDoneException e) {
                 if (!logic.hasBegun()) {
                     throw e;

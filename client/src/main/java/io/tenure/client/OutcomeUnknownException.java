@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * The write may have taken effect, may still take effect, or may never. Pass {@link #requestId} to {@link TenureClient#ask} to retry it
- * safely. Do not repeat the original call, because that could apply the write twice.
+ * safely. Do not repeat the original call, because that could apply the write twice. If the cause is a {@link DeniedException},
+ * a retry was denied, and {@code ask} can succeed only after the client's access is restored.
  */
 public final class OutcomeUnknownException extends TenureException {
     private static final long serialVersionUID = 1L;
@@ -23,7 +24,7 @@ public final class OutcomeUnknownException extends TenureException {
         this.requestId = requestId;
     }
 
-    /** Returns the request ID to pass to {@link TenureClient#ask}. It is empty for a leadership transfer or a change of members. */
+    /** Returns the request ID to pass to {@link TenureClient#ask}. It is empty for a leadership transfer, or a change of members or users. */
     public Optional<RequestId> requestId() {
         return Optional.ofNullable(requestId);
     }

@@ -5,6 +5,7 @@ import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.Placement;
 import io.tenure.protocol.proto.Timing;
 import io.tenure.protocol.proto.Waits;
@@ -22,10 +23,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Asks the addresses that the client knows, and then the members that the responses list and that have not responded yet. */
 final class StatusRound {
+    private static final long APPLIED_WAIT_NANOS_MAX = 2_000_000_000L;
+    private static final long APPLIED_POLL_NANOS = 10_000_000;
+
     private final ClientLoop loop;
     private final List<String> given;
     private final boolean wantsSlowWrites;
@@ -35,20 +44,59 @@ final class StatusRound {
 
     private final CompletableFuture<Map<String, Result>> finished = new CompletableFuture<>();
 
-    private StatusRound(ClientLoop loop, List<String> given, boolean wantsSlowWrites) {
+    private StatusRound(ClientLoop loop, List<String> given, boolean wantsSlowWrites, long deadlineNanos) {
         this.loop = loop;
         this.given = given;
         this.wantsSlowWrites = wantsSlowWrites;
-        deadlineNanos = loop.deadlineNanos();
+        this.deadlineNanos = deadlineNanos;
     }
 
     static CompletableFuture<ClusterStatus> status(ClientLoop loop, List<String> addresses) {
-        return loop.handOut(new StatusRound(loop, addresses, false).start())
-                .thenApply(results -> summary(results, addresses));
+        return loop.handOut(new StatusRound(loop, addresses, false, loop.deadlineNanos()).start())
+                .thenApply(results -> summary(unlessDenied(results), addresses));
+    }
+
+    /** Waits until every member that responds has applied the log up to the index, but only briefly. An interrupt ends the wait. */
+    static void awaitApplied(ClientLoop loop, List<String> addresses, long index) {
+        long deadlineNanos = loop.now() + APPLIED_WAIT_NANOS_MAX;
+        try {
+            while (loop.now() < deadlineNanos) {
+                Map<String, Result> results = new StatusRound(loop, addresses, false, deadlineNanos)
+                        .start()
+                        .get(2 * APPLIED_WAIT_NANOS_MAX, TimeUnit.NANOSECONDS);
+                Map<Integer, Member> members = Members.of(results).byId();
+                if (statuses(results)
+                        .noneMatch(status ->
+                                members.containsKey(status.getNodeId()) && status.getAppliedIndex() < index)) {
+                    return;
+                }
+                LockSupport.parkNanos(APPLIED_POLL_NANOS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LoggerFactory.getLogger(StatusRound.class)
+                    .debug("the change is committed, but some members may lack it", e);
+        }
+    }
+
+    /** A denial is the caller's mistake rather than the state of the cluster, unless some node has responded. */
+    private static Map<String, Result> unlessDenied(Map<String, Result> results) {
+        if (statuses(results).findAny().isEmpty()) {
+            results.forEach((address, result) -> {
+                if (result instanceof Result.Failed failed && failed.refusal() == Outcome.DENIED) {
+                    throw new DeniedException(
+                            "denied: " + address + ": " + failed.reason(), failed.node(), failed.term());
+                }
+            });
+        }
+        return results;
     }
 
     static CompletableFuture<List<SlowWrite>> slowWrites(ClientLoop loop, List<String> addresses) {
-        return new StatusRound(loop, addresses, true).start().thenApply(StatusRound::slowest);
+        return new StatusRound(loop, addresses, true, loop.deadlineNanos())
+                .start()
+                .thenApply(results -> slowest(unlessDenied(results)));
     }
 
     private CompletableFuture<Map<String, Result>> start() {

@@ -1,10 +1,14 @@
 package io.tenure.client;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.driver.ClientFuture;
+import io.tenure.client.driver.ClientThread;
+import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.logic.RangeDeletion;
 import io.tenure.client.members.ChangeOptions;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
+import io.tenure.client.security.Credentials;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -28,7 +32,8 @@ import java.util.stream.Stream;
  * <p>A call that fails throws one of three exceptions, and an asynchronous call completes its future with the same exception:
  *
  * <ul>
- *   <li>{@link InvalidRequestException}: the request breaks a rule or a limit, and had no effect.
+ *   <li>{@link InvalidRequestException}: the request breaks a rule or a limit, and had no effect. Its subclass {@link DeniedException}
+ *       reports missing rights or credentials.
  *   <li>{@link NotDoneException}: the request had no effect, and you can repeat it.
  *   <li>{@link OutcomeUnknownException}: the write may have taken effect. Retry it with {@link #ask}; do not repeat the call.
  * </ul>
@@ -51,6 +56,7 @@ public final class TenureClient implements AutoCloseable {
     private static final int GRACES_MAX = 20;
 
     private final ClientOptions options;
+    private final Credentials credentials;
     private final ClientLoop loop;
 
     private final Object backgroundLock = new Object();
@@ -59,19 +65,47 @@ public final class TenureClient implements AutoCloseable {
 
     private boolean isClosing;
 
-    private TenureClient(ClientOptions options, ClientThread thread, ClientLoop parent) {
+    private TenureClient(
+            ClientOptions options,
+            Credentials credentials,
+            CredentialFiles files,
+            ClientThread thread,
+            ClientLoop parent) {
         this.options = options;
-        loop = new ClientLoop(options, thread, parent);
+        this.credentials = credentials;
+        loop = new ClientLoop(options, files, thread, parent);
     }
 
-    /** Creates a client. This method does not wait for a connection. */
+    /** Like {@link #connect(ClientOptions, Credentials)}, with {@link Credentials#fromEnvironment()}. */
     public static TenureClient connect(ClientOptions options) {
-        Objects.requireNonNull(options, "options is null");
-        return new TenureClient(options, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
+        return connect(options, Credentials.fromEnvironment());
     }
 
     /**
-     * Creates a client that has its own session and connections but shares this client's thread, which saves thread wake-ups. Close each
+     * Creates a client. This method reads the files of the credentials, but does not wait for a connection.
+     *
+     * @throws IllegalArgumentException if one of the files cannot be used; the message names it and the cause
+     */
+    public static TenureClient connect(ClientOptions options, Credentials credentials) {
+        Objects.requireNonNull(options, "options is null");
+        CredentialFiles files = load(credentials);
+        return new TenureClient(
+                options, credentials, files, new ClientThread(ClientThread.NAME, options.nativeTransport()), null);
+    }
+
+    /** Like {@link #connect(ClientOptions, Credentials)}, with the default options for {@code "host:port,host:port"}. */
+    public static TenureClient connect(String addresses, Credentials credentials) {
+        return connect(ClientOptions.of(addresses), credentials);
+    }
+
+    private static CredentialFiles load(Credentials credentials) {
+        return Objects.requireNonNull(credentials, "credentials is null").ca().isEmpty()
+                ? null
+                : new CredentialFiles(credentials);
+    }
+
+    /**
+     * Creates a client that has its own session and connections but shares this client's credentials and thread, which saves thread wake-ups. Close each
      * client separately, in any order. A slow callback delays all clients of the thread, and none of them allows blocking calls there. If
      * {@link ClientOptions#nativeTransport} selects a different transport, the new client gets its own thread.
      *
@@ -79,12 +113,28 @@ public final class TenureClient implements AutoCloseable {
      */
     public TenureClient connectAnother(ClientOptions otherOptions) {
         Objects.requireNonNull(otherOptions, "otherOptions is null");
-        return new TenureClient(otherOptions, loop.thread().withTransport(otherOptions.nativeTransport()), null);
+        return connectAnother(otherOptions, credentials, loop.credentials());
+    }
+
+    /** Like {@link #connectAnother(ClientOptions)}, with other credentials. */
+    public TenureClient connectAnother(ClientOptions otherOptions, Credentials otherCredentials) {
+        Objects.requireNonNull(otherOptions, "otherOptions is null");
+        return connectAnother(otherOptions, otherCredentials, load(otherCredentials));
+    }
+
+    private TenureClient connectAnother(
+            ClientOptions otherOptions, Credentials otherCredentials, CredentialFiles files) {
+        return new TenureClient(
+                otherOptions,
+                otherCredentials,
+                files,
+                loop.thread().withTransport(otherOptions.nativeTransport()),
+                null);
     }
 
     /**
      * Returns the client through which the recipes take, renew and release keys. It has its own thread and connections and no limit on
-     * calls in flight, so neither this client's load nor its callbacks delay it. It shares this client's other options and its {@link
+     * calls in flight, so neither this client's load nor its callbacks delay it. It shares this client's credentials, its other options and its {@link
      * #sessionIndex}, starts at the first call of this method, and is closed with this client. Use it only for small, urgent calls: load
      * or slow callbacks on it can cost the process its locks.
      */
@@ -96,6 +146,8 @@ public final class TenureClient implements AutoCloseable {
             if (background == null || background.isClosed()) {
                 background = new TenureClient(
                         options.withOutstanding(Integer.MAX_VALUE, Long.MAX_VALUE),
+                        credentials,
+                        loop.credentials(),
                         new ClientThread(ClientThread.NAME + "-background", options.nativeTransport()),
                         loop);
             }
@@ -108,13 +160,18 @@ public final class TenureClient implements AutoCloseable {
         return options;
     }
 
+    /** Returns the credentials that this client was created with. */
+    public Credentials credentials() {
+        return credentials;
+    }
+
     /** Returns whether the calling thread is the one that runs this client's callbacks, where blocking methods are not allowed. */
     public boolean isCallbackThread() {
         return loop.isCallbackThread();
     }
 
     /**
-     * Creates a client with the default options. This method does not wait for a connection.
+     * Creates a client with the default options and {@link Credentials#fromEnvironment()}. This method does not wait for a connection.
      *
      * @param addresses the client addresses of one or more nodes, as {@code "host:port,host:port"}
      * @throws IllegalArgumentException if an address is malformed
@@ -324,7 +381,7 @@ public final class TenureClient implements AutoCloseable {
 
     /**
      * Retries a write whose outcome was unknown, and returns its result. The write is applied now unless it has already been applied. Any
-     * client can retry any request ID.
+     * client can retry any request ID, but a user of a secured cluster can retry only its own.
      *
      * @param requestId from {@link OutcomeUnknownException#requestId}
      * @throws OutcomeUnknownException if the outcome is still unknown
@@ -333,9 +390,27 @@ public final class TenureClient implements AutoCloseable {
         return await(again(requestId));
     }
 
-    /** Returns the status that each node reports. The result also lists the nodes that are unreachable. */
+    /**
+     * Returns the status that each node reports. The result also lists the nodes that are unreachable. On a secured cluster, it has
+     * metrics and placement estimates only if the caller has the monitor role.
+     *
+     * @throws DeniedException if no node reports its status, and at least one denies the client
+     */
     public ClusterStatus status() {
         return await(statusAsync(), (because, cause) -> new NotDoneException("not done: " + because, -1, -1, cause));
+    }
+
+    /**
+     * Has the leader confirm with a majority that it still leads, and returns its ID. This shows that the cluster can serve requests.
+     * It writes nothing, and needs no rights.
+     *
+     * @throws NotDoneException if no leader can confirm that within the timeout
+     */
+    public int confirmLeader() {
+        // The oldest nodes can read only a single key, and they have no TLS.
+        return credentials.ca().isEmpty()
+                ? read("__tenure/health", ReadOptions.of(ReadMode.QUORUM)).node()
+                : await(new Call.ConfirmLeader(loop.deadlineNanos()));
     }
 
     /**
@@ -410,6 +485,11 @@ public final class TenureClient implements AutoCloseable {
                 .change(
                         Objects.requireNonNull(change, "change is null"),
                         Objects.requireNonNull(changeOptions, "changeOptions is null"));
+    }
+
+    /** Returns the methods that list and change the users of a secured cluster. */
+    public Users users() {
+        return new Users(loop, this::await, index -> StatusRound.awaitApplied(loop, options.addresses(), index));
     }
 
     private static int requireNode(int node) {

@@ -38,6 +38,7 @@ public final class Watch {
      * Waits for the next changes. If nothing changes for about a second, it returns a result without entries.
      *
      * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call it again.
+     * @throws DeniedException if the client may not read the whole range, or no longer may
      * @throws IllegalStateException if another call on this watch is in progress
      */
     public Changes next() {

@@ -9,6 +9,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.tenure.protocol.AcceptHandshake;
@@ -77,6 +78,12 @@ public final class FakeCluster implements AutoCloseable {
     /** Stopped nodes read nothing and answer nothing, but the kernel takes their connections, as after SIGSTOP. */
     public final Map<Integer, Boolean> stopped = new ConcurrentHashMap<>();
 
+    /** Secures new connections; null for plaintext. */
+    public volatile SslContext tls;
+
+    /** The token without which a new connection is denied; empty if none is needed. */
+    public volatile String token = "";
+
     /** Requests seen. */
     public final AtomicInteger requests = new AtomicInteger();
 
@@ -107,6 +114,10 @@ public final class FakeCluster implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         open.add(channel);
+                        SslContext context = tls;
+                        if (context != null) {
+                            channel.pipeline().addLast(context.newHandler(channel.alloc()));
+                        }
                         FrameDecoder decoder = AcceptHandshake.newDecoder();
                         channel.pipeline()
                                 .addLast(new Stop(node))
@@ -160,6 +171,12 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private HelloReply judge(int node, Hello hello) {
+        if (!hello.getToken().equals(token)) {
+            return HelloReply.newBuilder()
+                    .setDenied(true)
+                    .setReason("the token is unknown")
+                    .build();
+        }
         return HelloReply.newBuilder()
                 .setAccepted(true)
                 .setProtocolVersion(hello.getProtocolVersion())

@@ -3,6 +3,7 @@ package io.tenure.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.client.driver.ClientThread;
 import io.tenure.client.recipes.Election;
 import io.tenure.client.recipes.KeepAlive;
 import io.tenure.protocol.Transport;

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
@@ -12,6 +13,7 @@ import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,11 @@ public final class ClientLink implements Link {
         void connected(int connection, HelloReply hello);
 
         void disconnected(int connection, String reason);
+
+        /** Like {@link #disconnected}, but the client and the node do not accept each other's credentials. */
+        default void denied(int connection, String reason) {
+            disconnected(connection, reason);
+        }
 
         void received(int connection, ClientReply reply);
 
@@ -56,6 +63,8 @@ public final class ClientLink implements Link {
     private FrameGroup requests;
 
     private boolean closed;
+    /** Why one of the node's addresses was denied, or null. It says more than the failure of another address. */
+    private String denial;
 
     public ClientLink(int connection, Listener listener, Channels channels, int connectMillisMax) {
         this.channels = channels;
@@ -111,7 +120,11 @@ public final class ClientLink implements Link {
     public void failed(String why) {
         if (!closed) {
             close();
-            listener.disconnected(connection, why);
+            if (channel == null && denial != null) {
+                listener.denied(connection, denial);
+            } else {
+                listener.disconnected(connection, why);
+            }
         }
     }
 
@@ -169,12 +182,26 @@ public final class ClientLink implements Link {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Refused refused) {
                 reason = refused.reason();
+                if (refused.reply() != null && refused.reply().getDenied()) {
+                    boolean hasToken = !channels.dialer().token().isEmpty();
+                    denial = Denials.ofHandshake(ctx.channel(), refused.reply().getReason(), hasToken);
+                }
             } else if (event instanceof HandshakeEvent.Welcomed welcomed && candidates.remove(ctx.channel())) {
                 dropCandidates();
                 channel = ctx.channel();
                 requests = new FrameGroup(channel);
                 listener.connected(connection, welcomed.reply());
+            } else if (event instanceof SslHandshakeCompletionEvent tls && !tls.isSuccess()) {
+                reason = tls.cause() instanceof ClosedChannelException
+                        ? Denials.CLOSED_DURING_TLS
+                        : explain(tls.cause());
+                recordDenial(tls.cause());
             }
+        }
+
+        private void recordDenial(Throwable cause) {
+            String explained = Denials.ofTls(cause);
+            denial = explained == null ? denial : explained;
         }
 
         @Override
@@ -199,6 +226,7 @@ public final class ClientLink implements Link {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            recordDenial(cause);
             boolean isOtherProtocol = ctx.channel() != channel
                     && (cause instanceof FrameException || cause.getCause() instanceof FrameException);
             lost(

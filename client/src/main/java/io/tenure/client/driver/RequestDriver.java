@@ -43,6 +43,11 @@ public final class RequestDriver implements ClientLink.Listener {
         /** An operation has its result. */
         void onComplete(long operation, Result result);
 
+        /** Returns blocking work to do before each new connection, such as reading the credentials again, or null. */
+        default Runnable beforeConnecting() {
+            return null;
+        }
+
         /** Returns a link that needs no socket, or null to connect to the address. The link reports to the driver. */
         default Link connectLocally(int connection, HostPort address) {
             return null;
@@ -124,20 +129,34 @@ public final class RequestDriver implements ClientLink.Listener {
         }
         ClientLink link = new ClientLink(connection, this, channels, connectMillisMax);
         links.put(connection, link);
-        if (NetUtil.createByteArrayFromIpAddressString(address.host()) != null) {
+        Runnable preparation = owner.beforeConnecting();
+        if (preparation == null && isNumeric(address)) {
             link.open(List.of(address.resolve()));
             return;
         }
         resolver.execute(() -> {
             try {
-                List<InetSocketAddress> resolved = Stream.of(names.lookUp(address.host()))
-                        .map(each -> new InetSocketAddress(each, address.port()))
-                        .toList();
+                if (preparation != null) {
+                    preparation.run();
+                }
+                List<InetSocketAddress> resolved = resolve(address);
                 owner.runLater(() -> link.open(resolved));
             } catch (UnknownHostException e) {
                 owner.runLater(() -> link.failed("unknown host"));
             }
         });
+    }
+
+    private List<InetSocketAddress> resolve(HostPort address) throws UnknownHostException {
+        return isNumeric(address)
+                ? List.of(address.resolve())
+                : Stream.of(names.lookUp(address.host()))
+                        .map(each -> new InetSocketAddress(each, address.port()))
+                        .toList();
+    }
+
+    private static boolean isNumeric(HostPort address) {
+        return NetUtil.createByteArrayFromIpAddressString(address.host()) != null;
     }
 
     @Override
@@ -155,6 +174,15 @@ public final class RequestDriver implements ClientLink.Listener {
         owner.runLater(() -> {
             links.remove(connection);
             logic.disconnected(owner.now(), connection, reason);
+            owner.onInput();
+        });
+    }
+
+    @Override
+    public void denied(int connection, String reason) {
+        owner.runLater(() -> {
+            links.remove(connection);
+            logic.denied(owner.now(), connection, reason);
             owner.onInput();
         });
     }

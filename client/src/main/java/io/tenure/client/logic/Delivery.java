@@ -36,6 +36,7 @@ final class Delivery {
 
     private final Nearest nearest;
     private final Silence silence;
+    private final ConnectionDenials denials;
 
     private List<Action> actions = new ArrayList<>();
     private long lastTurnNanos = Long.MIN_VALUE;
@@ -52,6 +53,7 @@ final class Delivery {
         refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
         nearest = new Nearest(search.nodes());
         silence = new Silence(this, search, attemptTimeoutNanos);
+        denials = new ConnectionDenials(search.nodes());
         retry = new Backoff(random, RETRY_FIRST_NANOS, RETRY_LAST_NANOS);
         reconnect = new Backoff(random, RECONNECT_FIRST_NANOS, RECONNECT_LAST_NANOS);
     }
@@ -130,8 +132,27 @@ final class Delivery {
         if (operation.lastCause == null && operation.state == State.UNNUMBERED && opening != null) {
             operation.note(opening.lastNode, opening.lastTerm, opening.lastCause);
         }
-        boolean isOwn = operation == opening || operation.isProbe();
-        end(operation, isOwn ? null : Outcomes.failed(operation, because, search.trouble()));
+        String denied = operation.kind == OperationCase.STATUS || operation.lastCause == null ? "" : denials.explain();
+        if (!denied.isEmpty()) {
+            // The node that responded last may only have pointed to a leader that denies the client.
+            operation.lastCause += "; " + denied;
+        }
+        end(operation, isOwn(operation) ? null : Outcomes.failed(operation, because, search.trouble()));
+    }
+
+    private boolean isOwn(Operation operation) {
+        return operation == opening || operation.isProbe();
+    }
+
+    /** Ends an operation that the caller may not make. If it is the request for a session, the writes that wait for it end too. */
+    void deny(Operation operation, String reason) {
+        if (operation == opening) {
+            for (Operation write : numbers.waiting()) {
+                write.note(operation.lastNode, operation.lastTerm, reason);
+                deny(write, reason);
+            }
+        }
+        end(operation, isOwn(operation) ? null : Outcomes.denied(operation, reason));
     }
 
     /** Forgets the operation, and tells its result unless that is null. */
@@ -219,6 +240,23 @@ final class Delivery {
 
     /** The connection is gone; what was sent on it may have arrived, and will not be answered. */
     void disconnected(long now, Node node, String reason) {
+        node.denial = null;
+        onLost(now, node, reason);
+    }
+
+    /** The client and the node do not accept each other's credentials. */
+    void denied(long now, Node node, String reason) {
+        node.denial = reason;
+        node.deniedAtNanos = now;
+        for (Operation operation : List.copyOf(node.waiting)) {
+            operation.note(node.id, operation.lastTerm, reason);
+            deny(operation, reason);
+        }
+        onLost(now, node, reason);
+    }
+
+    private void onLost(long now, Node node, String reason) {
+        node.hasFailedToConnect = node.state == Node.State.CONNECTING;
         String cause = node.name() + ": " + reason;
         List<Attempt> lost = node.unanswered();
         List<Operation> waiting = List.copyOf(node.waiting);
@@ -241,6 +279,23 @@ final class Delivery {
         for (Operation operation : waiting) {
             operation.note(node.id, operation.lastTerm, reason);
             giveUp(now, operation);
+        }
+        endDeniedOperations(now);
+    }
+
+    private void endDeniedOperations(long now) {
+        long startNanosMax = denials.deniesStartsUpToNanos(now);
+        if (startNanosMax == Long.MIN_VALUE) {
+            return;
+        }
+        String reason = "cannot connect to " + denials.explain();
+        for (Operation operation : timers.all()) {
+            // A request for a node's status ends with that node's connection.
+            if (operation.startedAtNanos <= startNanosMax
+                    && !isOwn(operation)
+                    && operation.kind != OperationCase.STATUS) {
+                deny(operation, reason);
+            }
         }
     }
 

@@ -76,6 +76,13 @@ final class Node {
     /** Why the last connection failed, or null. */
     String lastError;
 
+    /** Whether the last connection failed before its handshake was complete. */
+    boolean hasFailedToConnect;
+    /** Why the last connection was denied, or null if it was not. */
+    String denial;
+
+    long deniedAtNanos;
+
     /** Smoothed; 0 until measured. */
     private long roundTripNanos;
 
@@ -154,6 +161,8 @@ final class Node {
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
         lastError = null;
+        denial = null;
+        hasFailedToConnect = false;
     }
 
     void sent(Attempt attempt, long silenceNanosMax) {

@@ -9,6 +9,7 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,6 +47,9 @@ final class Operation {
     /** Of a write: whether the user asks for it again, under the name that it had when its outcome was unknown. */
     boolean isAsked;
 
+    /** Of a write: whether it has moved to a new session because it was denied, which it does only once. */
+    boolean hasLeftDeniedSession;
+
     /** Of a transaction: conditions and steps, without a name. */
     TransactionRequest transaction;
 
@@ -54,6 +58,9 @@ final class Operation {
 
     /** The request, if this operation lists or changes the members. */
     MembersRequest members;
+
+    /** The request, if this operation lists or changes users. */
+    UsersRequest users;
 
     /** Of a read of many. */
     List<ByteString> keys;
@@ -142,6 +149,11 @@ final class Operation {
     /** Whether it is a write that may yet get another name. */
     boolean isRenamable() {
         return isWrite && !isAsked && uncertain == 0;
+    }
+
+    /** Whether an attempt that got no response may have changed something. */
+    boolean mayHaveEffect() {
+        return isWrite || kind == OperationCase.TRANSFER || (users != null && (users.hasPut() || users.hasRemove()));
     }
 
     boolean isRead() {

@@ -70,7 +70,8 @@ final class Outcomes {
                                         .setTarget(operation.target)
                                         .build());
             case MEMBERS -> request.setMembers(operation.members);
-            case BACKUP, USERS, OPERATION_NOT_SET ->
+            case USERS -> request.setUsers(operation.users);
+            case BACKUP, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
         return request.build();
@@ -93,6 +94,7 @@ final class Outcomes {
             case SCAN, WATCH -> new Result.Spanned(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
+            case USERS -> new Result.Users(reply);
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("no result is defined for " + operation.kind);
         };
@@ -125,7 +127,7 @@ final class Outcomes {
     }
 
     private static boolean isUnknown(Operation operation) {
-        return (operation.isWrite || operation.kind == OperationCase.TRANSFER) && operation.uncertain > 0;
+        return operation.mayHaveEffect() && operation.uncertain > 0;
     }
 
     /** The leader says why leadership stays where it is; an earlier attempt may have moved it nevertheless. */
@@ -142,10 +144,20 @@ final class Outcomes {
 
     /** No node would take it. An earlier attempt, at a node with other limits perhaps, may still be under way. */
     static Failed invalid(Operation operation, String reason) {
-        if (operation.isWrite && operation.uncertain > 0) {
+        if (operation.kind != OperationCase.TRANSFER && isUnknown(operation)) {
             return failed(operation, reason, "");
         }
         return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null);
+    }
+
+    /** The caller may not make the request. An earlier attempt may have been allowed, and may have taken effect. */
+    static Failed denied(Operation operation, String reason) {
+        if (!isUnknown(operation)) {
+            return new Failed(Failure.INVALID, operation.lastNode, operation.lastTerm, reason, null, Outcome.DENIED);
+        }
+        String text = "outcome unknown: an earlier attempt may have taken effect, and its retry was denied: " + reason;
+        return new Failed(
+                Failure.UNKNOWN, operation.lastNode, operation.lastTerm, text, operation.writeId, Outcome.DENIED);
     }
 
     /** As {@link #tooLong}, of one that is within the highest limits: a transaction that is short in all need not be looked through again. */
@@ -188,6 +200,9 @@ final class Outcomes {
     static String whyInvalid(Operation operation, ClientReply reply) {
         if (!isUnknownRequest(reply)) {
             return reply.getReason();
+        }
+        if (operation.kind == OperationCase.USERS) {
+            return "node " + reply.getNodeId() + " runs an old version that has no users; upgrade all nodes first";
         }
         return "node " + reply.getNodeId()
                 + (operation.kind == OperationCase.MEMBERS

@@ -12,6 +12,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UsersRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -192,6 +193,17 @@ public final class RequestLogic {
         return operation.id;
     }
 
+    /** Sends one request about users to the leader, after a pause. Such a request is always safe to retry. */
+    public long users(long now, UsersRequest request, long pauseNanos, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.USERS, now, deadlineNanos);
+        operation.users = request;
+        if (admit(operation)) {
+            delivery.submitAt(now + pauseNanos, operation);
+        }
+        wantTurn(now);
+        return operation.id;
+    }
+
     /** Up to which index the log is reflected in what this client was told at most: where its session stands. */
     public long seenIndex() {
         return seenIndex;
@@ -271,6 +283,18 @@ public final class RequestLogic {
         Node node = delivery.search.nodeOf(connection);
         if (node != null) {
             delivery.disconnected(now, node, reason);
+        }
+        wantTurn(now);
+    }
+
+    /**
+     * Like {@link #disconnected}, but the client and the node do not accept each other's credentials. Operations end as denied once no
+     * other node can be tried.
+     */
+    public void denied(long now, int connection, String reason) {
+        Node node = delivery.search.nodeOf(connection);
+        if (node != null) {
+            delivery.denied(now, node, reason);
         }
         wantTurn(now);
     }
@@ -393,12 +417,24 @@ public final class RequestLogic {
         if (operation.current == attempt) {
             operation.note(reply.getNodeId(), reply.getTerm(), Outcomes.explain(attempt.node(), reply));
             operation.lastRefusal = outcome;
-            if (operation.isLocal() && outcome != Outcome.INVALID) {
+            if (outcome == Outcome.DENIED) {
+                onDenied(attempt, reply);
+            } else if (operation.isLocal() && outcome != Outcome.INVALID) {
                 operation.tried(attempt.node());
                 delivery.submit(operation);
             } else {
                 next(now, operation, reply);
             }
+        }
+    }
+
+    private void onDenied(Attempt attempt, ClientReply reply) {
+        Operation operation = attempt.operation();
+        if (delivery.numbers.replacesSessionAfterDenial(operation, attempt.node().connection)) {
+            delivery.numbers.ended(operation);
+            delivery.submitUnnumbered(operation);
+        } else {
+            delivery.deny(operation, reply.getReason());
         }
     }
 
@@ -443,7 +479,7 @@ public final class RequestLogic {
                 delivery.retryLater(now, operation);
                 return;
             }
-            delivery.numbers.opened(reply.getSession());
+            delivery.numbers.opened(reply.getSession(), attempt.node().connection);
             delivery.end(operation, null);
             return;
         }
@@ -480,8 +516,15 @@ public final class RequestLogic {
     /** Whether an attempt with this answer certainly left no entry in any log, now or later, and moved no leadership. */
     private static boolean saysNotAppended(Outcome outcome) {
         return switch (outcome) {
-            case NOT_LEADER, NO_LEASE, BUSY, DISK_FULL, INVALID, SESSION_EXPIRED, NUMBER_TOO_OLD, NOT_TRANSFERRED ->
-                true;
+            case NOT_LEADER,
+                    NO_LEASE,
+                    BUSY,
+                    DISK_FULL,
+                    INVALID,
+                    SESSION_EXPIRED,
+                    NUMBER_TOO_OLD,
+                    NOT_TRANSFERRED,
+                    DENIED -> true;
             default -> false;
         };
     }

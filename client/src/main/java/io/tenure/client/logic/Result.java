@@ -43,6 +43,9 @@ public sealed interface Result {
     /** The leader's response to a request about the members. */
     record Members(ClientReply reply) implements Result {}
 
+    /** The leader's response to a request about users. */
+    record Users(ClientReply reply) implements Result {}
+
     /** The node leads. */
     record Transferred(int leader, long term) implements Result {}
 
@@ -69,7 +72,7 @@ public sealed interface Result {
         NOT_DONE,
         /** The write may have taken effect, or may still. */
         UNKNOWN,
-        /** Certainly not done: no node would take it. */
+        /** Certainly not done: no node would take it, or the caller is denied, which {@link Failed#refusal} then says. */
         INVALID
     }
 }

@@ -17,6 +17,8 @@ final class SessionNumbers {
 
     private SessionOpened session;
     private NumberWindow window;
+    /** The connection on which the session was opened. */
+    private int connection;
     /** Sessions lost since a write was last done. */
     private int losses;
 
@@ -34,7 +36,28 @@ final class SessionNumbers {
         unnumbered.add(operation);
     }
 
-    void opened(SessionOpened newSession) {
+    /** The writes that wait for a session, or for room in its window. */
+    List<Operation> waiting() {
+        return List.copyOf(unnumbered);
+    }
+
+    /**
+     * Returns whether a denied write should be retried in a new session. A session belongs to the user that opened it, and a later
+     * connection may be that of another user: its token file was replaced, or the user was removed and added again.
+     */
+    boolean replacesSessionAfterDenial(Operation operation, int deniedConnection) {
+        if (!operation.isRenamable() || operation.forwardedFor != null || operation.hasLeftDeniedSession) {
+            return false;
+        }
+        if (isCurrent(operation) && connection != deniedConnection) {
+            session = null;
+        }
+        operation.hasLeftDeniedSession = !isCurrent(operation);
+        return operation.hasLeftDeniedSession;
+    }
+
+    void opened(SessionOpened newSession, int openingConnection) {
+        connection = openingConnection;
         session = newSession;
         window = new NumberWindow(newSession.getWindow());
     }

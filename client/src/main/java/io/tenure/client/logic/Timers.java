@@ -38,6 +38,11 @@ final class Timers {
         return heap.isEmpty() ? null : heap.get(0);
     }
 
+    /** Returns a copy of all operations, in no particular order. */
+    List<Operation> all() {
+        return List.copyOf(heap);
+    }
+
     private int siftUp(int from) {
         int slot = from;
         Operation moved = heap.get(slot);

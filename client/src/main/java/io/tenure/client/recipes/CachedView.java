@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.Changes;
+import io.tenure.client.DeniedException;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureClient;
@@ -80,6 +81,11 @@ public final class CachedView implements AutoCloseable {
     /** Returns the time since the view sent its last request that got a response. It is at most two seconds when the cluster is healthy. */
     public synchronized Duration silence() {
         return Duration.ofNanos(System.nanoTime() - askedNanos);
+    }
+
+    /** Returns the denial that has stopped the view for good, if any. The view then keeps its last contents; create a new one. */
+    public Optional<DeniedException> denial() {
+        return worker.denial();
     }
 
     private boolean follow() throws InterruptedException {

@@ -83,7 +83,7 @@ final class Cleanup {
         return request.get().handle((result, failure) -> {
             if (failure == null) {
                 finish(work);
-            } else if (number == ATTEMPTS_MAX || keepAlive.isClosed()) {
+            } else if (number == ATTEMPTS_MAX || KeepAlive.isDenial(failure) || keepAlive.isClosed()) {
                 log.warn("keys could not be released and will expire instead: {}", failure.getMessage());
                 finish(work);
             } else {

@@ -23,7 +23,8 @@ public final class Election {
      * Waits until this candidate is the leader, however long others lead or the cluster is unreachable. Candidates are elected in the order
      * of their arrival. The candidate leads until {@link HeldKey#ended} completes. Close the key to resign.
      *
-     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, or the key or name is too long
+     * @throws io.tenure.client.TenureException if the thread is interrupted, whose flag stays set, the client is denied, or the key
+     *     or name is too long
      * @throws IllegalStateException if the {@link KeepAlive} or its client is closed
      */
     public HeldKey campaign(String candidate) {

@@ -1,6 +1,7 @@
 package io.tenure.client.recipes;
 
 import io.tenure.client.Condition;
+import io.tenure.client.DeniedException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.Step;
@@ -141,6 +142,11 @@ public final class KeepAlive implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw new NotDoneException("not done: the thread was interrupted");
         }
+    }
+
+    /** Returns whether a request failed by a denial, perhaps after an attempt whose outcome is unknown. */
+    static boolean isDenial(Throwable failure) {
+        return failure != null && (failure instanceof DeniedException || isDenial(failure.getCause()));
     }
 
     private static IllegalStateException closed() {

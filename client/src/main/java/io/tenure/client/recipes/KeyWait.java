@@ -47,7 +47,7 @@ final class KeyWait {
                 }
                 hasFailed = false;
             } catch (NotDoneException | OutcomeUnknownException e) {
-                if (isOver() || Thread.currentThread().isInterrupted()) {
+                if (KeepAlive.isDenial(e) || isOver() || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 if (!hasFailed && !keepAlive.isClosed()) {

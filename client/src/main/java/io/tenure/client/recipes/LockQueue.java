@@ -22,12 +22,17 @@ import java.util.function.Supplier;
  * have a queue and no queue lies inside another. The index is that of the log when the waiter arrived: it is larger than the index in
  * every queue key created before, so the keys sort by arrival. The wall clock only breaks ties.
  *
+ * <p>A user of a secured cluster may have rights only to the prefix that contains the lock. So every client that uses TLS keeps the queue
+ * at {@code KEY/__tenure/lock-queue/INDEX-TIME-RANDOM} instead, unless the lock's key is too long for that.
+ *
  * <p>Each waiter watches the key just before its own, and the first one watches the lock. When that key changes, the waiter reads the
  * queue again, because its predecessor may have given up or crashed with others still ahead.
  */
 final class LockQueue implements AutoCloseable {
     private static final String ROOT = "__tenure/lock-queue/";
     private static final int HASH_BYTES = 16;
+    /** Leaves room for the 71 bytes that a queue key adds. */
+    private static final int NESTING_KEY_BYTES_MAX = 4_000;
 
     private final KeepAlive keepAlive;
     private final String lockKey;
@@ -41,11 +46,13 @@ final class LockQueue implements AutoCloseable {
         this.keepAlive = keepAlive;
         this.lockKey = lockKey;
         this.wait = wait;
-        prefix = ROOT + hash(lockKey) + "/";
+        boolean isNested = keepAlive.client.credentials().ca().isPresent()
+                && lockKey.getBytes(StandardCharsets.UTF_8).length <= NESTING_KEY_BYTES_MAX;
+        prefix = isNested ? lockKey + "/" + ROOT : ROOT + hash(lockKey) + "/";
     }
 
     static boolean isQueueKey(KeyEntry entry) {
-        return entry.isKeyText() && entry.key().startsWith(ROOT);
+        return entry.isKeyText() && (entry.key().startsWith(ROOT) || entry.key().contains("/" + ROOT));
     }
 
     private static String hash(String key) {

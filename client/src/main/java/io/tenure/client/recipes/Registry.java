@@ -1,5 +1,6 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.DeniedException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Scan;
 import java.time.Duration;
@@ -44,6 +45,11 @@ public final class Registry {
                 held.close();
             }
             return true;
+        }
+
+        /** Returns the denial that has ended this registration for good, if any. The instance then drops out within its TTL. */
+        public Optional<DeniedException> denial() {
+            return worker.denial();
         }
 
         /** Removes the instance from the registry. This method waits as {@link HeldKey#close} does. */

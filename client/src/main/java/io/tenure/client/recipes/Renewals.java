@@ -87,10 +87,22 @@ final class Renewals {
         if (isFirstAttempt && !keepAlive.isClosed()) {
             log.warn("{} keys were not renewed: {}", batch.size(), failure.getMessage());
         }
-        if (failure instanceof InvalidRequestException) {
+        if (KeepAlive.isDenial(failure)) {
+            onDenied(batch);
+        } else if (failure instanceof InvalidRequestException) {
             batch.forEach(key -> key.renewalsInFlight.decrementAndGet());
         } else {
             keepAlive.after(Math.min(KeepAlive.RETRY_NANOS, periodNanos), () -> renew(batch, false));
+        }
+    }
+
+    /** The client may have lost its rights to only some of the keys, so the batch is halved until those are found. */
+    private void onDenied(List<HeldKey> batch) {
+        if (batch.size() == 1) {
+            batch.get(0).end();
+        } else {
+            renew(batch.subList(0, batch.size() / 2), false);
+            renew(batch.subList(batch.size() / 2, batch.size()), false);
         }
     }
 

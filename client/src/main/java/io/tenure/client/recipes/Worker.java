@@ -1,12 +1,14 @@
 package io.tenure.client.recipes;
 
+import io.tenure.client.DeniedException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon thread that repeats one step until it is closed. Neither a failure of the step nor a stray interrupt ends it. */
+/** A daemon thread that repeats one step until it is closed. A denial ends it, but no other failure or stray interrupt does. */
 final class Worker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
@@ -19,6 +21,7 @@ final class Worker implements AutoCloseable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread thread;
     private volatile boolean isClosed;
+    private volatile DeniedException denial;
 
     Worker(String name, Task task) {
         thread = daemon(name, () -> {
@@ -47,6 +50,10 @@ final class Worker implements AutoCloseable {
                 hasFailed = false;
             } catch (InterruptedException e) {
                 log.debug("{} was interrupted", thread.getName(), e);
+            } catch (DeniedException e) {
+                log.error("{} has stopped: {}", thread.getName(), e.getMessage());
+                denial = e;
+                return;
             } catch (RuntimeException | Error e) {
                 if (!hasFailed && !isClosed) {
                     log.warn("{} failed and will retry", thread.getName(), e);
@@ -55,6 +62,11 @@ final class Worker implements AutoCloseable {
                 LockSupport.parkNanos(isClosed ? 0 : KeepAlive.RETRY_NANOS);
             }
         }
+    }
+
+    /** Returns the denial that has ended the thread, if any. */
+    Optional<DeniedException> denial() {
+        return Optional.ofNullable(denial);
     }
 
     /** Clears the interrupt flag first: {@link #close} sets {@link #isClosed} before it interrupts, so its request is never lost. */

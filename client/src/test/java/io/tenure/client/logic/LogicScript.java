@@ -44,6 +44,9 @@ final class LogicScript {
     /** Nodes at which nobody listens. */
     final Set<Integer> down = new TreeSet<>();
 
+    /** Nodes that deny each connection. */
+    final Set<Integer> denying = new TreeSet<>();
+
     LogicScript(long seed) {
         this(seed, ADDRESSES);
     }
@@ -196,6 +199,8 @@ final class LogicScript {
             nodes.put(connect.connection(), connect.node());
             if (down.contains(connect.node())) {
                 logic.disconnected(now, connect.connection(), "connection refused");
+            } else if (denying.contains(connect.node())) {
+                logic.denied(now, connect.connection(), "unknown token");
             } else if (accepting) {
                 logic.connected(now, connect.connection(), hello(connect.node()).build());
             }

@@ -35,6 +35,12 @@ public final class Tokens {
         return PREFIX + HexFormat.of().formatHex(random);
     }
 
+    /** Returns the eight hex digits by which people refer to the token with this hash. */
+    public static String id(ByteString hash) {
+        return HexFormat.of()
+                .formatHex(hash.substring(0, Math.min(hash.size(), 4)).toByteArray());
+    }
+
     /** Returns the SHA-256 of a token, which is all that a cluster stores of it. */
     public static ByteString hash(String token) {
         try {

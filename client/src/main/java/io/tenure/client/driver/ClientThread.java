@@ -1,4 +1,4 @@
-package io.tenure.client;
+package io.tenure.client.driver;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The event loop of a client, and of those that were made of it. It ends with the last of them. Any thread. */
-final class ClientThread {
-    static final String NAME = "tenure-client";
+public final class ClientThread {
+    public static final String NAME = "tenure-client";
 
     private static final long END_SECONDS_MAX = 5;
 
@@ -20,7 +20,7 @@ final class ClientThread {
     private final Set<Object> clients = new HashSet<>();
     private boolean hasEnded;
 
-    ClientThread(String name, boolean nativeTransport) {
+    public ClientThread(String name, boolean nativeTransport) {
         transport = transportFor(nativeTransport);
         group = transport.newGroup(1, new DefaultThreadFactory(name, true));
     }
@@ -30,23 +30,23 @@ final class ClientThread {
     }
 
     /** This thread if it has the requested transport, otherwise a new one. Throws an {@link IllegalStateException} if it has ended. */
-    synchronized ClientThread withTransport(boolean nativeTransport) {
+    public synchronized ClientThread withTransport(boolean nativeTransport) {
         refuseIfEnded();
         return transportFor(nativeTransport).channel().equals(transport.channel())
                 ? this
                 : new ClientThread(NAME, nativeTransport);
     }
 
-    Transport transport() {
+    public Transport transport() {
         return transport;
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return group.next();
     }
 
     /** For one client more; throws an {@link IllegalStateException} if it has ended. */
-    synchronized void join(Object client) {
+    public synchronized void join(Object client) {
         refuseIfEnded();
         clients.add(client);
     }
@@ -62,7 +62,7 @@ final class ClientThread {
      *
      * @return whether it is known to be so
      */
-    boolean leave(Object client, Future<?> lastTask) {
+    public boolean leave(Object client, Future<?> lastTask) {
         Future<?> over =
                 endsWithout(client) ? group.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS) : lastTask;
         return !loop().inEventLoop() && over.awaitUninterruptibly(END_SECONDS_MAX, TimeUnit.SECONDS);

@@ -1,4 +1,4 @@
-package io.tenure.client;
+package io.tenure.client.driver;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletableFuture;
@@ -10,16 +10,16 @@ import java.util.concurrent.TimeoutException;
  * A future that the client's thread completes. A callback that waited for it on that thread would stop the client forever, so such a
  * wait is refused, also for the stages that depend on this future.
  */
-final class ClientFuture<T> extends CompletableFuture<T> {
+public final class ClientFuture<T> extends CompletableFuture<T> {
     /** Set before the future is handed to the user. */
     private EventExecutor completer;
 
-    static IllegalStateException blockingInCallback() {
+    public static IllegalStateException blockingInCallback() {
         return new IllegalStateException(
                 "a blocking call in a callback would deadlock the client; use the asynchronous methods");
     }
 
-    void completedBy(EventExecutor thread) {
+    public void completedBy(EventExecutor thread) {
         completer = thread;
     }
 

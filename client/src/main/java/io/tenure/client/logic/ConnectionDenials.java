@@ -1,0 +1,61 @@
+package io.tenure.client.logic;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Decides when denied connections end an operation. One node's denial does not, because that node may not know a new token yet, or
+ * may be the only one with a wrong certificate.
+ */
+final class ConnectionDenials {
+    /** How long an operation keeps trying if a single node, or only some of the nodes, have denied the client. */
+    private static final long PATIENCE_NANOS = 500_000_000;
+
+    private final List<Node> nodes;
+
+    ConnectionDenials(List<Node> nodes) {
+        this.nodes = nodes;
+    }
+
+    /**
+     * Returns the time up to which an operation must have started to be denied now, or {@link Long#MIN_VALUE} while some node may still
+     * accept the client. A denial from before an operation does not count, because the credentials may have been replaced since.
+     */
+    long deniesStartsUpToNanos(long now) {
+        long earliestNanos = now;
+        int denying = 0;
+        int unreachable = 0;
+        for (Node node : nodes) {
+            if (node.isRetired) {
+                continue;
+            }
+            if (node.denial != null) {
+                denying++;
+                earliestNanos = Math.min(earliestNanos, node.deniedAtNanos);
+            } else if (node.state != Node.State.CONNECTED && node.hasFailedToConnect) {
+                unreachable++;
+            } else {
+                return Long.MIN_VALUE;
+            }
+        }
+        if (denying == 0) {
+            return Long.MIN_VALUE;
+        }
+        return denying > 1 && unreachable == 0 ? earliestNanos : Math.min(earliestNanos, now - PATIENCE_NANOS);
+    }
+
+    /** Gives each distinct reason once, with the nodes that it applies to. It is empty if no node denies the client. */
+    String explain() {
+        Map<String, String> namesByReason = new LinkedHashMap<>();
+        for (Node node : nodes) {
+            if (node.denial != null && !node.isRetired) {
+                namesByReason.merge(node.denial, node.name(), (earlier, name) -> earlier + ", " + name);
+            }
+        }
+        return namesByReason.entrySet().stream()
+                .map(each -> each.getValue() + ": " + each.getKey())
+                .collect(Collectors.joining("; "));
+    }
+}
