@@ -3,6 +3,7 @@ package io.tenure.cli;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.Kv.Format;
+import io.tenure.cli.security.SecurityStatus;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.ReadResult;
 import io.tenure.client.TransferResult;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -231,7 +233,7 @@ final class Answers {
                             String.valueOf(report.lastIndex()),
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
-                            report.version().orElse("<0.2.0"),
+                            report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
                             report.trouble()))
                     .orElseGet(() -> List.of(
                             id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", "-", node.error())));
@@ -240,6 +242,7 @@ final class Answers {
             out.println("cluster " + status.cluster());
         }
         printRows(out, rows);
+        SecurityStatus.lines(status, Instant.now()).forEach(out::println);
     }
 
     /** Prints a table of as many columns as the first row has. */

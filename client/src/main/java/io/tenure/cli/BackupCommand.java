@@ -33,7 +33,7 @@ final class BackupCommand extends Subcommand {
                 output.commit();
             } catch (IOException e) {
                 kv.printError("no backup was saved: " + e.getMessage());
-                return Kv.NOT_DONE;
+                return e instanceof Backup.Denied ? Kv.DENIED : Kv.NOT_DONE;
             } catch (UncheckedIOException e) {
                 kv.err()
                         .println("kv: no backup was saved: cannot write " + file + ": "

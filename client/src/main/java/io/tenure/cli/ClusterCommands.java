@@ -1,9 +1,8 @@
 package io.tenure.cli;
 
 import io.tenure.client.ClusterStatus;
+import io.tenure.client.DeniedException;
 import io.tenure.client.NotDoneException;
-import io.tenure.client.ReadMode;
-import io.tenure.client.ReadOptions;
 import io.tenure.client.TransferResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +12,14 @@ import picocli.CommandLine.Parameters;
 /** The subcommands that inspect or operate the cluster. */
 final class ClusterCommands {
     private ClusterCommands() {}
+
+    /** A secured node sends its metrics only to a monitor. */
+    private static boolean lacksMonitorRole(Kv kv, ClusterStatus status) {
+        return kv.client().credentials().ca().isPresent()
+                && status.nodes().stream()
+                        .flatMap(node -> node.report().stream())
+                        .anyMatch(report -> report.numbers().isEmpty());
+    }
 
     @Command(
             name = "health",
@@ -24,17 +31,16 @@ final class ClusterCommands {
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
     static final class Health extends Subcommand {
-        /** Under the prefix that is reserved for Tenure, and never written. */
-        private static final String KEY = "__tenure/health";
-
         @Override
         public Integer call() {
             try {
-                // A lease read would still succeed for a while after the leader has lost its majority.
-                int leader =
-                        kv.client().read(KEY, ReadOptions.of(ReadMode.QUORUM)).node();
-                Answers.printHealthy(kv.out(), kv.format(), leader);
+                Answers.printHealthy(kv.out(), kv.format(), kv.client().confirmLeader());
                 return Kv.DONE;
+            } catch (DeniedException e) {
+                if (kv.format() == Kv.Format.JSON) {
+                    Answers.printUnhealthyAsJson(kv.out(), e.getMessage());
+                }
+                throw e;
             } catch (NotDoneException e) {
                 if (kv.format() == Kv.Format.JSON) {
                     Answers.printUnhealthyAsJson(kv.out(), e.getMessage());
@@ -59,6 +65,9 @@ final class ClusterCommands {
         public Integer call() {
             ClusterStatus status = kv.client().status();
             Answers.printStatus(kv.out(), kv.format(), status);
+            if (kv.format() == Kv.Format.TEXT && lacksMonitorRole(kv, status)) {
+                kv.out().println("memory, versions and certificate expiry are shown only to the monitor role");
+            }
             List<ClusterStatus.Report> reports = status.nodes().stream()
                     .flatMap(node -> node.report().stream())
                     .toList();
@@ -104,6 +113,10 @@ final class ClusterCommands {
         @Override
         public Integer call() {
             ClusterStatus status = kv.client().status();
+            if (status.placement().isEmpty() && lacksMonitorRole(kv, status)) {
+                kv.err().println("kv: denied: the estimates need the monitor role");
+                return Kv.DENIED;
+            }
             if (status.placement().isEmpty()) {
                 kv.printError("not done: no leader responded with latency measurements");
                 return Kv.NOT_DONE;

@@ -45,6 +45,7 @@ final class Commands {
                             new Entry("health", ClusterCommands.Health.class),
                             new Entry("status", ClusterCommands.Status.class),
                             new Entry("members", MembersCommand.class),
+                            new Entry("user", UserCommand.class),
                             new Entry("slow", ClusterCommands.Slow.class),
                             new Entry("placement", ClusterCommands.Placement.class),
                             new Entry("transfer", ClusterCommands.Transfer.class))),
@@ -52,7 +53,8 @@ final class Commands {
                     "Other commands",
                     List.of(new Entry("shell", ShellCommand.class), new Entry("help", HelpCommand.class))));
 
-    private static final Set<String> GLOBAL_OPTIONS_WITH_VALUE = Set.of("--cluster", "--timeout", "-o", "--output");
+    private static final Set<String> GLOBAL_OPTIONS_WITH_VALUE =
+            Set.of("--cluster", "--timeout", "-o", "--output", "--ca", "--cert", "--key", "--token-file");
 
     private Commands() {}
 

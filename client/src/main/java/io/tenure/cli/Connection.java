@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
 import java.time.Duration;
 
 /** Chooses the cluster's addresses, and keeps the client from one line of a shell to the next. */
@@ -23,17 +24,18 @@ final class Connection implements AutoCloseable {
      * Returns a client with these options. A new client for the same addresses continues the session of the previous one.
      *
      * @param option the value of {@code --cluster}, or null
-     * @throws IllegalArgumentException if the addresses or the timeout are invalid
+     * @throws IllegalArgumentException if the addresses, the timeout or the files of the credentials are invalid
      */
-    TenureClient client(String option, Duration timeout) {
+    TenureClient client(String option, Duration timeout, Credentials credentials) {
         // Loading the native transport takes longer than it can save in one command.
         ClientOptions wanted = addresses(option).withTimeout(timeout).withNativeTransport(false);
         if (client == null) {
-            client = TenureClient.connect(wanted);
-        } else if (!wanted.equals(client.options())) {
+            client = TenureClient.connect(wanted, credentials);
+        } else if (!wanted.equals(client.options()) || !credentials.equals(client.credentials())) {
             long seen = client.options().addresses().equals(wanted.addresses()) ? client.sessionIndex() : 0;
+            TenureClient next = TenureClient.connect(wanted, credentials); // If this fails, the shell keeps its client.
             client.close();
-            client = TenureClient.connect(wanted);
+            client = next;
             client.continueSession(seen);
         }
         return client;

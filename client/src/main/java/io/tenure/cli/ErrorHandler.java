@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.OutcomeUnknownException;
@@ -41,6 +42,10 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             line.getErr().println(message + connection.origin());
             return Kv.NOT_DONE;
         }
+        if (failure instanceof DeniedException) {
+            line.getErr().println(message);
+            return Kv.DENIED;
+        }
         if (failure instanceof InvalidRequestException || failure instanceof IOException) {
             line.getErr().println(message);
             return Kv.REFUSED;
@@ -80,7 +85,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         }
         String first = unmatched.get(0);
         boolean takesCommand = !line.getSubcommands().isEmpty();
-        boolean takesText = !takesCommand && !(line.getCommand() instanceof MembersCommand.Change);
+        boolean takesText = !takesCommand
+                && !(line.getCommand() instanceof MembersCommand.Change)
+                && !line.getCommandSpec().qualifiedName().startsWith("kv user");
         if (first.startsWith("-")) {
             return "unknown option '" + first + "'" + (takesText ? "; " + END_OF_OPTIONS + usage(line) : "");
         }
@@ -89,6 +96,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         }
         if (NODE_COMMANDS.contains(first)) {
             return "'" + first + "' is a command of the node; run 'tenure " + first + "', as docs/backup.md describes";
+        }
+        if (first.equals("certs")) {
+            return "'certs' is a command of the node; run 'tenure certs --help'";
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();

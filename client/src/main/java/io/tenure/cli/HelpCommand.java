@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 final class HelpCommand extends Subcommand {
     @Parameters(
             paramLabel = "COMMAND",
-            arity = "0..2",
+            arity = "0..3",
             description = "The name of a command, such as set or members add.")
     private List<String> names = List.of();
 

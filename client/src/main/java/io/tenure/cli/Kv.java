@@ -1,6 +1,9 @@
 package io.tenure.cli;
 
+import io.tenure.cli.security.CredentialOptions;
+import io.tenure.cli.terminal.Startup;
 import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
 import io.tenure.command.CommandOutput;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.TenureVersion;
@@ -8,11 +11,13 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -34,7 +39,8 @@ import picocli.CommandLine.ScopeType;
             "1:invalid usage, or the request was rejected as invalid",
             "2:not done, for example because no leader responded; it is safe to retry",
             "3:outcome unknown: the write may or may not have been applied",
-            "4:a condition failed, or a required key is absent"
+            "4:a condition failed, or a required key is absent",
+            "5:denied: a right is missing, or a token or certificate was not accepted"
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {
@@ -49,6 +55,7 @@ public final class Kv implements Callable<Integer> {
     static final int NOT_DONE = 2;
     static final int UNKNOWN = 3;
     static final int CONDITION_FAILED = 4;
+    static final int DENIED = 5;
 
     private static final Duration LONG_COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
@@ -102,7 +109,12 @@ public final class Kv implements Callable<Integer> {
             description = "Output format (default: text).")
     private Format format;
 
-    private final Map<String, String> environment;
+    @Mixin
+    private CredentialOptions credentialOptions;
+
+    /** In a shell, it includes the credentials with which the shell was started. */
+    private Map<String, String> environment;
+
     private final InputStream in;
     private final CommandOutput out;
     private final PrintWriter err;
@@ -151,6 +163,7 @@ public final class Kv implements Callable<Integer> {
     int execute(String... words) {
         hasWritten = false;
         cluster = null;
+        credentialOptions = new CredentialOptions();
         parser = newParser(words);
         int code = parser.execute(words);
         if (code != DONE || out.failure().isEmpty()) {
@@ -163,7 +176,7 @@ public final class Kv implements Callable<Integer> {
 
     private CommandLine newParser(String... words) {
         ErrorHandler errors = new ErrorHandler(connection);
-        return Commands.addTo(new CommandLine(this), words)
+        return CredentialOptions.shareKeyOption(Commands.addTo(new CommandLine(this), words))
                 .setOut(out)
                 .setErr(err)
                 .setExpandAtFiles(false) // A value may begin with @.
@@ -199,10 +212,18 @@ public final class Kv implements Callable<Integer> {
     /** Returns a client with the options of the current command. */
     TenureClient client() {
         try {
-            return connection.client(cluster, timeout);
+            return connection.client(cluster, timeout, credentials());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(parser, e.getMessage(), e);
         }
+    }
+
+    private Credentials credentials() {
+        return CredentialOptions.credentialsIn(credentialOptions.over(environment));
+    }
+
+    CredentialOptions credentialOptions() {
+        return credentialOptions;
     }
 
     /**
@@ -216,12 +237,17 @@ public final class Kv implements Callable<Integer> {
                 || parsed.subcommand().hasMatchedOption("--timeout")) {
             return client();
         }
-        client().getBytes(new byte[0]);
-        return connection.client(cluster, LONG_COMMAND_TIMEOUT);
+        if (client().credentials().ca().isEmpty()) {
+            client().getBytes(new byte[0]);
+        } else {
+            client().getAll(List.of()); // A user may lack the right to read any particular key.
+        }
+        return connection.client(cluster, LONG_COMMAND_TIMEOUT, credentials());
     }
 
     /** Makes the current global options the defaults of all later commands. */
     void enterShell() {
+        environment = credentialOptions.over(environment);
         shellOptions.put("--cluster", cluster);
         shellOptions.put("--timeout", timeout.toMillis() + "ms");
         shellOptions.put("--output", format.name().toLowerCase(Locale.ROOT));

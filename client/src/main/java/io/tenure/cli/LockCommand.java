@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
             "1:invalid usage, or the command could not be started",
             "2:the cluster was unavailable; the command was not run",
             "3:the lock was lost, or the command could not be stopped",
-            "4:the lock was not acquired within --wait; the command was not run"
+            "4:the lock was not acquired within --wait; the command was not run",
+            "5:denied; the command was not run"
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {

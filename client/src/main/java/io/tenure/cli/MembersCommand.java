@@ -58,7 +58,8 @@ final class MembersCommand extends Subcommand {
                 "0:the change is complete, or had already been made",
                 "1:invalid usage, or the leader refused the change",
                 "2:no leader responded, so nothing was changed",
-                "3:the wait ended first; the change may still be in progress, and it is safe to repeat the command"
+                "3:the wait ended first; the change may still be in progress, and it is safe to repeat the command",
+                "5:denied; a change needs the admin role or the root certificate"
             },
             footerHeading = Subcommand.EXAMPLES)
     abstract static class Change implements Callable<Integer> {

@@ -12,9 +12,11 @@ import io.tenure.cli.migration.Skipped;
 import io.tenure.cli.migration.Source;
 import io.tenure.cli.terminal.InterruptNotice;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.KeyRange;
 import io.tenure.client.TenureException;
+import io.tenure.client.security.Credentials;
 import io.tenure.command.FileNames;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,7 +71,9 @@ final class MigrationCommands {
                 exporter.run(range, progress);
             } catch (TenureException e) {
                 kv.printError(INCOMPLETE + reason(e));
-                return e instanceof InvalidRequestException ? Kv.REFUSED : Kv.NOT_DONE;
+                return e instanceof DeniedException
+                        ? Kv.DENIED
+                        : e instanceof InvalidRequestException ? Kv.REFUSED : Kv.NOT_DONE;
             }
             if (kv.out().isWritable()) {
                 return exporter.exported() > 0 ? Kv.DONE : reportNoKeys();
@@ -179,7 +183,8 @@ final class MigrationCommands {
         private int run(RedisSource redis, SeekableByteChannel channel) {
             try (Progress progress = Progress.onStandardError(kv.err())) {
                 ClientOptions withUsualTimeout = kv.client().options();
-                importer = new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout));
+                Credentials credentials = kv.client().credentials();
+                importer = new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout, credentials));
                 if (redis != null) {
                     copyRedis(redis, progress);
                 } else {
@@ -189,7 +194,8 @@ final class MigrationCommands {
                 return Kv.DONE;
             } catch (TenureException e) {
                 kv.printError(reason(e));
-                return stopped(false);
+                int code = stopped(false);
+                return e instanceof DeniedException ? Kv.DENIED : code;
             } catch (IOException e) {
                 if (importer == null) {
                     kv.printError(e.getMessage());

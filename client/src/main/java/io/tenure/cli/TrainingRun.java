@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.tenure.cli.terminal.Startup;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;

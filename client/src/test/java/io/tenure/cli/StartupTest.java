@@ -21,6 +21,9 @@ class StartupTest {
             "io.netty.util.internal.logging.JdkLogger",
             "jdk.jfr.internal.MetadataRepository",
             "java.sql.",
+            "sun.security.ssl.",
+            "io.netty.handler.ssl.SslContext",
+            "io.netty.handler.ssl.SslHandler",
             "io.netty.channel.epoll.Native",
             "com.google.protobuf.DescriptorProtos");
 

@@ -100,8 +100,9 @@ final class ArchiveIT {
                 . "$home/completion/tenure.bash"
                 try() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _tenure_complete; echo "${COMPREPLY[*]}"; }
                 try tenure d; try kv de; try kv --timeout 1s get --req
+                try kv user token r; try kv user add alice --mon; try kv --ca s
                 """;
-        assertThat(run(script)).isEqualTo(new Shell(0, "demo\ndelete delete-prefix\n--require\n"));
+        assertThat(run(script)).isEqualTo(new Shell(0, "demo\ndelete delete-prefix\n--require\nremove\n--monitor\n\n"));
     }
 
     @Test

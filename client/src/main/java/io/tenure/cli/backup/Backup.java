@@ -7,6 +7,7 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.Scan;
 import io.tenure.client.TenureClient;
+import io.tenure.client.driver.CredentialFiles;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
@@ -16,6 +17,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +38,15 @@ public final class Backup {
 
     /** The node that served a backup, and what it contains. */
     public record Taken(String clusterId, int node, BackupOutput.Contents contents) {}
+
+    /** The caller may not take a backup, so no other node is tried. */
+    public static final class Denied extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Denied(String message) {
+            super(message);
+        }
+    }
 
     /** Prepares a backup that leaves a node whose snapshot has not grown for {@code stallMax}. */
     public Backup(TenureClient client, BackupOutput output, Progress progress, Duration stallMax) {
@@ -62,9 +73,10 @@ public final class Backup {
                 .filter(node -> node.report().isPresent())
                 .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                 .toList();
+        Dialer dialer = CredentialFiles.dialerOf(client.credentials());
         List<String> failures = new ArrayList<>();
         for (ClusterStatus.Node node : nodes) {
-            try (BlockingLink link = new BlockingLink(client.options().timeout())) {
+            try (BlockingLink link = new BlockingLink(client.options().timeout(), dialer)) {
                 HelloReply hello = link.connect(HostPort.parse(node.address()));
                 if (!hello.getClusterId().equals(status.cluster())) {
                     throw new IOException("it belongs to cluster " + hello.getClusterId());
@@ -77,6 +89,8 @@ public final class Backup {
                             + ", before the acknowledged write at index " + index);
                 }
                 return new Taken(status.cluster(), hello.getNodeId(), contents);
+            } catch (Denied e) {
+                throw e;
             } catch (IOException e) {
                 failures.add("the node at " + node.address() + ": " + e.getMessage());
             }
@@ -124,6 +138,9 @@ public final class Backup {
 
     private static BackupReply call(BlockingLink link, BackupRequest.Builder request) throws IOException {
         ClientReply reply = link.call(ClientRequest.newBuilder().setBackup(request));
+        if (reply.getOutcome() == Outcome.DENIED) {
+            throw new Denied("denied: " + reply.getReason());
+        }
         if (reply.getOutcome() != Outcome.DONE) {
             boolean isOld = reply.getReason().startsWith("a request needs an operation");
             throw new IOException(isOld ? "its version cannot serve backups, so upgrade it" : reply.getReason());

@@ -1,6 +1,7 @@
 package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
+import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
@@ -139,6 +140,9 @@ final class BatchWriter {
         if (failure == null) {
             entries.forEach(entry -> inFlightKeys.remove(entry.key()));
             inFlightBytes -= bytes(entries);
+        } else if (failure instanceof DeniedException || failure.getCause() instanceof DeniedException) {
+            giveUp(failure);
+            throw failure;
         } else if (failure instanceof InvalidRequestException) {
             if (entries.size() == 1) {
                 giveUp(failure);

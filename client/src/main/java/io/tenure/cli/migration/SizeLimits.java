@@ -2,11 +2,14 @@ package io.tenure.cli.migration;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.driver.CredentialFiles;
+import io.tenure.client.security.Credentials;
 import io.tenure.protocol.BlockingLink;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +25,11 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
      *
      * @throws IOException if no node responds
      */
-    public static SizeLimits of(ClientOptions cluster) throws IOException {
+    public static SizeLimits of(ClientOptions cluster, Credentials credentials) throws IOException {
+        Dialer dialer = CredentialFiles.dialerOf(credentials);
         List<String> failures = new ArrayList<>();
         for (String address : cluster.addresses()) {
-            try (BlockingLink link = new BlockingLink(cluster.timeout())) {
+            try (BlockingLink link = new BlockingLink(cluster.timeout(), dialer)) {
                 HelloReply hello = link.connect(HostPort.parse(address));
                 return new SizeLimits(keyBytesMax(link, hello.getKeyBytesMax()), hello.getValueBytesMax());
             } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.tenure.cli;
+package io.tenure.cli.terminal;
 
 import io.netty.util.internal.logging.InternalLogger;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -7,11 +7,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 
 /** Turns off the parts of the libraries that cost a short-lived process more CPU time than its actual work. */
-final class Startup {
+public final class Startup {
     private Startup() {}
 
     /** Changes settings of the whole JVM, so only a main method may call it, before it uses Netty or picocli. */
-    static void configureLibraries() {
+    public static void configureLibraries() {
         // Registering Netty's events starts the flight recorder's machinery and generates a class for each event.
         setDefault("io.netty.jfr.enabled", "false");
         // A few requests need no buffer pools, leak detection or globally unique channel IDs.
