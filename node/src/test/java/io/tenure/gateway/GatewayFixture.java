@@ -72,6 +72,7 @@ public final class GatewayFixture {
     public final RecordedAudit audit = new RecordedAudit();
     final Inbox<AdminCall> adminCalls = new Inbox<>(2, () -> {});
     public final Inbox<BackupRead> backups = new Inbox<>(2, () -> {});
+    Runnable onFind = () -> {};
     int coreWakeups;
     public long lastTicket;
 
@@ -117,6 +118,7 @@ public final class GatewayFixture {
 
             @Override
             public byte[] find(byte[] key) {
+                onFind.run();
                 String text = new String(key, StandardCharsets.UTF_8);
                 return map.containsKey(text) ? KeyValue.of(text, map.get(text)) : null;
             }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.tenure.cluster.KnownPeers;
+import io.tenure.cluster.MemberFormats;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -23,6 +24,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.stage.Stage;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
@@ -31,6 +33,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -46,6 +49,12 @@ final class ClusterInMemory {
     private long now;
     private long requests;
     private int turns;
+    private Filter filter = (from, to, message) -> true;
+
+    /** Decides which messages arrive. */
+    interface Filter {
+        boolean passes(int from, int to, PeerMessage message);
+    }
 
     private record Packet(int from, int to, ByteString frame) {}
 
@@ -55,6 +64,7 @@ final class ClusterInMemory {
         final PeerCodec codec;
         final Replica node;
         PeerInbox inbox;
+        MemberFormats formats;
         MemoryClient client;
 
         Running(Settings settings) {
@@ -71,6 +81,7 @@ final class ClusterInMemory {
 
         private PeerSender connect(NodeIdentity self, KnownPeers known, PeerInbox peers, Consumer<Input> linkEvents) {
             inbox = peers;
+            formats = known.formats();
             return this;
         }
 
@@ -102,6 +113,14 @@ final class ClusterInMemory {
                 .setRole(ConnectionRole.CLIENT)
                 .build());
         receive(started, HelloReply.parser());
+    }
+
+    /** Has the running nodes tell each other that they allow the latest format, as a handshake would. */
+    void shakeHands() {
+        running.values()
+                .forEach(node -> running.keySet().stream()
+                        .filter(peer -> peer != node.id)
+                        .forEach(peer -> node.formats.onHandshake(peer, Format.LATEST)));
     }
 
     /** Ends its process, as on a stop without a farewell. */
@@ -141,7 +160,20 @@ final class ClusterInMemory {
         });
     }
 
-    private void await(BooleanSupplier condition) {
+    Replica node(int id) {
+        return running.get(id).node;
+    }
+
+    void filter(Filter next) {
+        filter = next;
+    }
+
+    void passMillis(long millis) {
+        long endNanos = now + TimeUnit.MILLISECONDS.toNanos(millis);
+        await(() -> now >= endNanos);
+    }
+
+    void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             turn();
         }
@@ -182,7 +214,9 @@ final class ClusterInMemory {
         if (to != null && running.containsKey(packet.from)) {
             try {
                 PeerMessage message = to.codec.decode(packet.from, PeerFrame.parseFrom(packet.frame));
-                to.inbox.offer(packet.from, message);
+                if (filter.passes(packet.from, packet.to, message)) {
+                    to.inbox.offer(packet.from, message);
+                }
             } catch (MalformedFrameException | InvalidProtocolBufferException e) {
                 throw new IllegalStateException(e);
             }

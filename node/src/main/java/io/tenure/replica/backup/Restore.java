@@ -7,6 +7,8 @@ import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotValues;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.TimeReading;
+import io.tenure.security.User;
+import io.tenure.security.Users;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.format.DirectoryIdentity;
@@ -27,9 +29,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Creates the data directory of a new one-member cluster from a {@link SavedState}. Until it is complete, the directory has a
@@ -176,7 +180,14 @@ public final class Restore {
                         .withUpgrades(new FormatUpgrades(state.store().switchIndex(), base.index()))
                         .withInstall(base)
                         .withInstalled());
-        return new Created(state.store().size(), base.index(), usersOf(state).keySet());
+        return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
+    }
+
+    /** A removed user still has a line. */
+    private static Set<String> namesOf(SortedMap<String, String> lines) {
+        return Users.NONE.updatedTo(lines.values()).all().stream()
+                .map(User::name)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private SortedMap<String, String> usersOf(SavedState state) {

@@ -3,7 +3,9 @@ package io.tenure.replica.dump;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
 import io.tenure.storage.entry.LineFormat;
+import io.tenure.storage.entry.Operation;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -14,15 +16,24 @@ public final class DumpStatements {
     /** Longest operation that is told in full, in bytes; of a longer one the beginning is told, then {@code ...}. */
     static final int OPERATION_BYTES_MAX = 8192;
 
+    private static final String OMITTED = "<omitted>";
     private static final byte[] AND_MORE = bytes("...");
+    private static final String OMITTED_TOKEN = "token=" + OMITTED;
+    private static final byte[] TOKEN = bytes("token=");
+    private static final byte[] SET = bytes(Operation.SET.word());
+    private static final byte[] DEL = bytes(Operation.DEL.word());
+    private static final byte[] EXPIRE = bytes(Operation.EXPIRE.word());
     private static final byte[] TO_STATE_MACHINE = bytes(" to the state machine");
     private static final byte[] TO_STATE_MACHINE_OF_LEADER = bytes(" to the state machine.");
 
     private final int nodeId;
+    private final boolean showsValues;
     private final byte[] committed;
     private final byte[] committedByLeader;
 
-    public DumpStatements(int nodeId) {
+    /** Without {@code showsValues}, {@value #OMITTED} stands for each value. Token hashes are never shown. */
+    public DumpStatements(int nodeId, boolean showsValues) {
+        this.showsValues = showsValues;
         this.nodeId = nodeId;
         this.committed = bytes("Node " + nodeId + " committed the entry ");
         this.committedByLeader = bytes("Node " + nodeId + " (leader) committed the entry ");
@@ -53,7 +64,8 @@ public final class DumpStatements {
 
     /** A client's request reached the leader. */
     String received(String operation, String key, String value) {
-        String request = operation + " " + field(key) + (value == null ? "" : " " + field(value));
+        String request =
+                operation + " " + field(key) + (value == null ? "" : " " + (showsValues ? field(value) : OMITTED));
         byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
         int end = endOfTold(bytes, 0, bytes.length);
         String told = end == bytes.length ? request : new String(bytes, 0, end, StandardCharsets.UTF_8) + "...";
@@ -73,14 +85,56 @@ public final class DumpStatements {
         int toldEnd = endOfTold(entry.bytes(), entry.offset(), end);
         to.putBytes(0, before);
         int at = before.length;
-        to.putBytes(at, entry.bytes(), entry.offset(), toldEnd - entry.offset());
-        at += toldEnd - entry.offset();
+        if (showsValues && !Operation.USER.begins(entry)) {
+            to.putBytes(at, entry.bytes(), entry.offset(), toldEnd - entry.offset());
+            at += toldEnd - entry.offset();
+        } else {
+            at = putWithoutSecrets(entry, toldEnd, to, at);
+        }
         if (toldEnd < end) {
             to.putBytes(at, AND_MORE);
             at += AND_MORE.length;
         }
         to.putBytes(at, after);
         return at + after.length;
+    }
+
+    /** Copies the line up to {@code end} without its values and token hashes, and returns the position after it. */
+    private static int putWithoutSecrets(Entry entry, int end, MutableDirectBuffer to, int start) {
+        byte[] line = entry.bytes();
+        boolean isUser = Operation.USER.begins(entry);
+        int at = start;
+        // How many fields of the current change are still to come. A key can be spelled like a keyword.
+        int fieldsLeft = 0;
+        boolean isSet = false;
+        for (int from = entry.offset(); from < end; ) {
+            int wordEnd = from;
+            while (wordEnd < end && line[wordEnd] != ' ') {
+                wordEnd++;
+            }
+            if (isUser ? begins(line, from, wordEnd, TOKEN) : isSet && fieldsLeft == 1) {
+                at += to.putStringWithoutLengthAscii(at, isUser ? OMITTED_TOKEN : OMITTED);
+            } else {
+                to.putBytes(at, line, from, wordEnd - from);
+                at += wordEnd - from;
+            }
+            if (fieldsLeft > 0) {
+                fieldsLeft--;
+            } else {
+                isSet = begins(line, from, wordEnd, SET);
+                fieldsLeft =
+                        isSet || begins(line, from, wordEnd, EXPIRE) ? 2 : begins(line, from, wordEnd, DEL) ? 1 : 0;
+            }
+            if (wordEnd < end) {
+                to.putByte(at++, (byte) ' ');
+            }
+            from = wordEnd + 1;
+        }
+        return at;
+    }
+
+    private static boolean begins(byte[] line, int from, int end, byte[] word) {
+        return end - from >= word.length && Arrays.equals(line, from, from + word.length, word, 0, word.length);
     }
 
     /**

@@ -64,7 +64,7 @@ public final class DumpWriter implements NodeListener, Stage {
     private final DumpStatements statements;
     private final DumpBudget budget;
     private final ManyToOneRingBuffer ring;
-    private final DumpFile file;
+    private final RotatedFile file;
     /** The statement on an entry that is applied; of the applier's thread. */
     private final MutableDirectBuffer statement = new ExpandableArrayBuffer();
 
@@ -97,13 +97,13 @@ public final class DumpWriter implements NodeListener, Stage {
         this.enabled = dump.enabled();
         this.clock = clock;
         this.wakeup = wakeup;
-        this.statements = new DumpStatements(nodeId);
+        this.statements = new DumpStatements(nodeId, true);
         this.budget = new DumpBudget(dump.dumpLinesPerSecond(), clock.nanoTime());
         int capacity = enabled ? RING_BYTES : 1024;
         this.ring = new ManyToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)
                         .order(ByteOrder.nativeOrder())));
-        this.file = new DumpFile(disk, folder, dump.fileBytesMax(), dump.filesKept(), reserveBytes);
+        this.file = new RotatedFile(disk, folder, "dump", dump.fileBytesMax(), dump.filesKept(), reserveBytes);
     }
 
     @Override

@@ -49,7 +49,7 @@ final class ElectionWarmup {
     private final Raft[] cores = new Raft[NODES.size()];
     private final Lease[] leases = new Lease[NODES.size()];
     private final PeerCodec[] codecs = new PeerCodec[NODES.size()];
-    private final DumpStatements statements = new DumpStatements(0);
+    private final DumpStatements statements = new DumpStatements(0, true);
     private final Deque<Packet> wire = new ArrayDeque<>();
     private final List<Integer> elected = new ArrayList<>();
     /** A leader that nobody hears, or {@link #NOBODY}. */

@@ -6,6 +6,8 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Event;
 import io.tenure.raft.Event.Kind;
 import io.tenure.storage.entry.LineEncoder;
+import io.tenure.storage.entry.TaggedLines;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +15,12 @@ import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Word for word, as scripts look for them; this node is 1. */
 final class DumpStatementsTest {
-    private static final DumpStatements STATEMENTS = new DumpStatements(1);
+    private static final DumpStatements STATEMENTS = new DumpStatements(1, true);
 
     @Test
     void eventsAreToldWordForWord() {
@@ -51,6 +55,42 @@ final class DumpStatementsTest {
     void requestsAreToldWithTheirOperation() {
         assertThat(STATEMENTS.received("SET", "x", "6")).isEqualTo("Node 1 (leader) received an SET x 6 request.");
         assertThat(STATEMENTS.received("GET", "x", null)).isEqualTo("Node 1 (leader) received an GET x request.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SET k secret                            | SET k <omitted>
+            SET SET secret UNTIL 5                  | SET SET <omitted> UNTIL 5
+            TXN DEL SET SET k secret EXPIRE SET 7 SET DEL SET | TXN DEL SET SET k <omitted> EXPIRE SET 7 SET DEL <omitted>
+            TXN SET a UNTIL UNTIL 9 SET UNTIL secret | TXN SET a <omitted> UNTIL 9 SET UNTIL <omitted>
+            NO-OP                                   | NO-OP
+            """)
+    void valuesCanBeOmitted(String line, String shown) {
+        assertThat(told(new DumpStatements(1, false), line))
+                .isEqualTo("Node 1 committed the entry " + shown + " to the state machine");
+    }
+
+    @Test
+    void noPartOfALongValueOrOfARequestedValueIsShown() {
+        DumpStatements statements = new DumpStatements(1, false);
+        assertThat(told(statements, "SET k " + "secret".repeat(5000)))
+                .contains("SET k <omitted>...")
+                .doesNotContain("secret");
+        assertThat(statements.received("SET", "k", "secret"))
+                .isEqualTo("Node 1 (leader) received an SET k <omitted> request.");
+    }
+
+    @Test
+    void tokenHashesAreNeverShown() {
+        assertThat(told(STATEMENTS, "USER alice number=1 version=1 read=app/ token=abcd token=ef01"))
+                .contains("USER alice number=1 version=1 read=app/ token=<omitted> token=<omitted> to the");
+    }
+
+    private static String told(DumpStatements statements, String operation) {
+        byte[] line = (operation + " 3\n").getBytes(StandardCharsets.UTF_8);
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = statements.committed(TaggedLines.one(3, 0, 0, 0, line, 0, line.length), false, buffer);
+        return buffer.getStringWithoutLengthUtf8(0, length);
     }
 
     /** Only a leader is called one. */

@@ -9,16 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Appends to {@code dump.txt} and rotates it; {@code dump.1.txt} is the newest old file. It is never synced, because
+ * Appends to {@code NAME.txt} and rotates it; {@code NAME.1.txt} is the newest old file. It is never synced, because
  * nothing is recovered from it. An append that failed can be retried without duplicating lines.
  */
-final class DumpFile implements AutoCloseable {
-    private static final String NAME = "dump.txt";
-    private static final Pattern OLDER_NAME = Pattern.compile("dump\\.([1-9][0-9]{0,8})\\.txt");
+final class RotatedFile implements AutoCloseable {
     private static final long UNKNOWN = -1;
 
     private final Disk disk;
     private final String folder;
+    private final String baseName;
+    private final Pattern olderName;
     private final long fileBytesMax;
     private final int filesKept;
     private final long reserveBytes;
@@ -30,10 +30,12 @@ final class DumpFile implements AutoCloseable {
      *
      * @param reserveBytes room on the disk that is left to what the node depends on
      */
-    DumpFile(Disk disk, String folder, long fileBytesMax, int filesKept, long reserveBytes) {
+    RotatedFile(Disk disk, String folder, String baseName, long fileBytesMax, int filesKept, long reserveBytes) {
         this.reserveBytes = reserveBytes;
         this.disk = disk;
         this.folder = folder;
+        this.baseName = baseName;
+        this.olderName = Pattern.compile(baseName + "\\.([1-9][0-9]{0,8})\\.txt");
         this.fileBytesMax = fileBytesMax;
         this.filesKept = filesKept;
     }
@@ -71,7 +73,7 @@ final class DumpFile implements AutoCloseable {
     }
 
     private void open() throws IOException {
-        file = disk.open(path(NAME));
+        file = disk.open(path(baseName + ".txt"));
         long found = file.size();
         if (size == UNKNOWN) {
             size = found + endLine(found);
@@ -95,20 +97,20 @@ final class DumpFile implements AutoCloseable {
     private void rotate() throws IOException {
         close();
         for (String name : disk.list(folder)) {
-            Matcher older = OLDER_NAME.matcher(name);
+            Matcher older = olderName.matcher(name);
             if (older.matches() && Integer.parseInt(older.group(1)) > filesKept) {
                 disk.delete(path(name));
             }
         }
         for (int number = filesKept - 1; number >= 1; number--) {
-            if (disk.exists(path("dump." + number + ".txt"))) {
-                disk.rename(path("dump." + number + ".txt"), path("dump." + (number + 1) + ".txt"));
+            if (disk.exists(path(baseName + "." + number + ".txt"))) {
+                disk.rename(path(baseName + "." + number + ".txt"), path(baseName + "." + (number + 1) + ".txt"));
             }
         }
         if (filesKept > 0) {
-            disk.rename(path(NAME), path("dump.1.txt"));
+            disk.rename(path(baseName + ".txt"), path(baseName + ".1.txt"));
         } else {
-            disk.delete(path(NAME));
+            disk.delete(path(baseName + ".txt"));
         }
         size = UNKNOWN;
         open();

@@ -1,0 +1,207 @@
+package io.tenure.replica.dump;
+
+import io.tenure.protocol.OneLine;
+import io.tenure.security.Audit;
+import io.tenure.security.Caller;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Stage;
+import io.tenure.stage.Wakeable;
+import io.tenure.storage.disk.Disk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes {@code audit.txt} on its own thread. Refusals are rate-limited, because anybody can cause them, and a flood would rotate the
+ * administrative requests away. While the file cannot be written, lines wait in memory, and those that do not fit are counted.
+ */
+public final class AuditLog implements Audit, Stage {
+    static final int REFUSALS_A_MINUTE_MAX = 100;
+    static final int WAITING_LINES_MAX = 4096;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(AuditLog.class);
+    private static final long FILE_BYTES_MAX = 16 << 20;
+    private static final int FILES_KEPT = 8;
+    private static final int TEXT_CHARS_MAX = 16 << 10;
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+    private record Line(long epochMillis, String verdict, Caller caller, String action, String reason) {}
+
+    private final RotatedFile file;
+    private final Clock clock;
+    private final InstantSource wallClock;
+    private final Wakeable wakeup;
+    private final BlockingQueue<Line> waiting = new ArrayBlockingQueue<>(WAITING_LINES_MAX);
+    private final AtomicLong refusals = new AtomicLong();
+    private final AtomicLong leftOut = new AtomicLong();
+
+    /** Separate limits keep a flood of strangers from hiding what authenticated callers have tried. */
+    private final Limit strangers = new Limit();
+
+    private final Limit authenticated = new Limit();
+
+    /** What a failed write has left. */
+    private final StringBuilder unwritten = new StringBuilder();
+
+    private long retryAtNanos = NEVER;
+    private long summaryAtNanos = NEVER;
+
+    /** With less free disk space than {@code reserveBytes}, nothing is written. The file is created with its first line. */
+    public AuditLog(
+            Disk disk, String folder, long reserveBytes, Clock clock, InstantSource wallClock, Wakeable wakeup) {
+        this.file = new RotatedFile(disk, folder, "audit", FILE_BYTES_MAX, FILES_KEPT, reserveBytes);
+        this.clock = clock;
+        this.wallClock = wallClock;
+        this.wakeup = wakeup;
+    }
+
+    @Override
+    public void refused(Caller caller, String action, String reason) {
+        refusals.incrementAndGet();
+        boolean isAllowed = (caller.identity().isAnonymous() ? strangers : authenticated).take(clock.nanoTime());
+        if (isAllowed && waiting.size() < WAITING_LINES_MAX / 2) {
+            add(new Line(wallClock.millis(), "refused", caller, action, ": " + reason));
+        } else {
+            leaveOut();
+        }
+    }
+
+    @Override
+    public void allowed(Caller caller, String action) {
+        add(new Line(wallClock.millis(), "allowed", caller, action, ""));
+    }
+
+    /** All refusals since the start, also those without a line. Any thread. */
+    public long refusals() {
+        return refusals.get();
+    }
+
+    private void add(Line line) {
+        if (waiting.offer(line)) {
+            wakeup.wake();
+        } else {
+            leaveOut();
+        }
+    }
+
+    private void leaveOut() {
+        if (leftOut.getAndIncrement() == 0) {
+            wakeup.wake();
+        }
+    }
+
+    @Override
+    public int doWork() {
+        long now = clock.nanoTime();
+        if (retryAtNanos == NEVER || now - retryAtNanos >= 0) {
+            write(now, summaryAtNanos != NEVER && now - summaryAtNanos >= 0);
+        }
+        if (summaryAtNanos == NEVER && leftOut.get() > 0) {
+            summaryAtNanos = now + MINUTE_NANOS;
+        }
+        return retryAtNanos == NEVER && !waiting.isEmpty() ? 1 : 0;
+    }
+
+    private void write(long now, boolean summarizes) {
+        if (unwritten.isEmpty()) {
+            List<Line> lines = new ArrayList<>();
+            waiting.drainTo(lines);
+            lines.forEach(this::format);
+            if (summarizes) {
+                summarize();
+            }
+        }
+        try {
+            if (!unwritten.isEmpty()) {
+                file.append(StandardCharsets.UTF_8.encode(unwritten.toString()));
+            }
+            unwritten.setLength(0);
+            retryAtNanos = NEVER;
+        } catch (IOException e) {
+            if (retryAtNanos == NEVER) {
+                LOGGER.warn("audit.txt cannot be written; retrying every second: {}", e.toString());
+            }
+            retryAtNanos = now + RETRY_NANOS;
+        }
+    }
+
+    private void format(Line line) {
+        Caller caller = line.caller();
+        append(
+                line.epochMillis(),
+                String.join(
+                        " ",
+                        line.verdict(),
+                        caller.identity().toString(),
+                        caller.port().name().toLowerCase(Locale.ROOT),
+                        caller.address().replaceFirst("^/", ""),
+                        line.action() + line.reason()));
+    }
+
+    private void summarize() {
+        summaryAtNanos = NEVER;
+        long count = leftOut.getAndSet(0);
+        if (count > 0) {
+            append(wallClock.millis(), "skipped " + count + " lines, because there were too many");
+        }
+    }
+
+    private void append(long epochMillis, String text) {
+        TIME.formatTo(Instant.ofEpochMilli(epochMillis), unwritten);
+        unwritten.append(' ').append(OneLine.of(text, TEXT_CHARS_MAX)).append('\n');
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        return retryAtNanos == NEVER ? summaryAtNanos : retryAtNanos;
+    }
+
+    @Override
+    public void onClose() {
+        write(clock.nanoTime(), true);
+        if (unwritten.isEmpty()) {
+            write(clock.nanoTime(), true); // The first call may only have finished an earlier write.
+        }
+        try {
+            file.close();
+        } catch (IOException e) {
+            LOGGER.warn("audit.txt could not be closed: {}", e.toString());
+        }
+    }
+
+    @Override
+    public String roleName() {
+        return "audit";
+    }
+
+    /** Counts the refusals of the current minute. */
+    private static final class Limit {
+        private long beginNanos;
+        private int taken;
+
+        synchronized boolean take(long nowNanos) {
+            if (taken == 0 || nowNanos - beginNanos >= MINUTE_NANOS) {
+                beginNanos = nowNanos;
+                taken = 0;
+            }
+            boolean hasRoom = taken < REFUSALS_A_MINUTE_MAX;
+            taken += hasRoom ? 1 : 0;
+            return hasRoom;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package io.tenure.replica;
+
+import static io.tenure.security.TestUsers.ADMIN;
+import static io.tenure.security.TestUsers.OTHER;
+import static io.tenure.security.TestUsers.WRITER;
+import static io.tenure.security.TestUsers.identityOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.config.Settings;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.SetRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.protocol.proto.UsersReply;
+import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.protocol.proto.WatchRequest;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import io.tenure.raft.Role;
+import io.tenure.security.Caller;
+import io.tenure.security.ForwardedCallers;
+import io.tenure.security.Identity;
+import io.tenure.security.SessionIds;
+import io.tenure.security.Users;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Users and their sessions on three whole replicas, in a fixed order of events. */
+final class RevocationTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("app/a");
+    private static final UsersRequest.Builder REMOVE_WRITER =
+            UsersRequest.newBuilder().setName("writer").setRemove(true);
+
+    private final ClusterInMemory cluster = new ClusterInMemory();
+    private int leader;
+    private int follower;
+
+    @BeforeEach
+    void start() {
+        for (int id = 0; id < 3; id++) {
+            cluster.start(settings(id));
+        }
+        cluster.shakeHands();
+        leader = cluster.leader();
+        follower = (leader + 1) % 3;
+        put(WRITER);
+        put(ADMIN);
+        cluster.settle();
+    }
+
+    private static Settings settings(int id) {
+        return Settings.parse("node.yaml", """
+                nodeId: %d
+                clusterId: test
+                members:
+                  - {id: 0, peer: "127.0.0.1:1", client: "127.0.0.1:2"}
+                  - {id: 1, peer: "127.0.0.1:3", client: "127.0.0.1:4"}
+                  - {id: 2, peer: "127.0.0.1:5", client: "127.0.0.1:6"}
+                """.formatted(id));
+    }
+
+    @Test
+    void aNewLeaderThatHoldsARevocationServesNothingToThatUser() {
+        SessionOpened session = open(identityOf(WRITER));
+        SessionOpened ofNode = open(Identity.NODE);
+        assertThat(ask(leader, identityOf(WRITER), set(session, 1, "before")).getOutcome())
+                .isEqualTo(Outcome.DONE);
+        failOverAfter(REMOVE_WRITER);
+
+        List<Supplier<ClientReply>> replies = List.of(
+                send(follower, identityOf(WRITER), set(session, 2, "after")),
+                send(follower, identityOf(WRITER), add(session, 3)),
+                send(follower, Identity.NODE, forwarded(set(ofNode, 9, "after"))),
+                send(follower, identityOf(WRITER), get(ReadMode.LEASE)),
+                send(follower, identityOf(WRITER), get(ReadMode.QUORUM)));
+
+        assertThat(replies).map(Supplier::get).map(ClientReply::getOutcome).containsOnly(Outcome.BUSY);
+        cluster.settle();
+        assertThat(cluster.node(follower).store().get("app/a")).isEqualTo("before");
+        assertThat(ask(follower, identityOf(WRITER), get(ReadMode.LEASE)).getOutcome())
+                .isEqualTo(Outcome.DENIED);
+    }
+
+    @Test
+    void aRemovedAdminCannotRestoreItselfAtANewLeader() {
+        long version = users(leader).version();
+        failOverAfter(UsersRequest.newBuilder().setName("admin").setRemove(true));
+
+        ClientReply reply = ask(
+                follower,
+                identityOf(ADMIN),
+                ClientRequest.newBuilder()
+                        .setUsers(UsersRequest.newBuilder()
+                                .setName("admin")
+                                .setBasedOn(version + 1)
+                                .setPut(ADMIN)));
+
+        assertThat(reply.getOutcome()).isEqualTo(Outcome.BUSY);
+    }
+
+    /** Completes a change without telling the followers that it is committed. Then one of them leads, with a lease and the old users. */
+    private void failOverAfter(UsersRequest.Builder change) {
+        long version = users(leader).version();
+        long committed = cluster.node(leader).raft().commitIndex();
+        cluster.filter((from, to, message) ->
+                !(message instanceof Message.AppendEntry append) || append.leaderCommit() <= committed);
+        change(change);
+        cluster.stop(leader);
+        cluster.filter((from, to, message) -> !(message instanceof Message.RequestVote) || from == follower);
+        cluster.await(() -> cluster.node(follower).raft().role() == Role.LEADER
+                && cluster.node(follower).published().lease.get() != null);
+        assertThat(users(follower).version())
+                .as("the revocation is not applied")
+                .isEqualTo(version);
+    }
+
+    @Test
+    void aFollowerThatCatchesUpPastARevocationRevealsNothingNewer() {
+        SessionOpened session = open(Identity.ROOT);
+        long applied = cluster.node(follower).store().appliedIndex();
+        cluster.filter((from, to, message) -> to != follower);
+        change(REMOVE_WRITER);
+        long index = ask(leader, Identity.ROOT, set(session, 1, "secret")).getIndex();
+
+        ClientRequest.Builder sessionRead = get(ReadMode.SESSION);
+        sessionRead.getGetBuilder().setLeastIndex(index);
+        List<Supplier<ClientReply>> replies = List.of(
+                send(follower, identityOf(WRITER), get(ReadMode.FOLLOWER)),
+                send(follower, identityOf(WRITER), sessionRead),
+                send(
+                        follower,
+                        identityOf(WRITER),
+                        ClientRequest.newBuilder()
+                                .setWatch(WatchRequest.newBuilder()
+                                        .setSpan(Spans.ofPrefix(KEY))
+                                        .setAfterIndex(applied)
+                                        .setWaitMillis(1000))));
+        cluster.filter((from, to, message) -> true);
+
+        assertThat(replies).map(Supplier::get).map(ClientReply::getOutcome).containsOnly(Outcome.BUSY);
+    }
+
+    @Test
+    void aFollowerClosesTheConnectionsOfARemovedUser() {
+        List<String> closed = new ArrayList<>();
+        cluster.node(follower).gateway().access().onRevoked(identityOf(WRITER), () -> closed.add("writer"));
+        change(REMOVE_WRITER);
+        cluster.await(() -> !closed.isEmpty());
+        assertThat(closed).containsExactly("writer");
+    }
+
+    @Test
+    void anotherUserCanNeitherSpendNorAskARequestId() {
+        put(OTHER.toBuilder().addWritePrefixes(KEY).build());
+        SessionOpened session = open(identityOf(WRITER));
+        assertThat(ask(leader, identityOf(OTHER), add(session, 1)).getOutcome()).isEqualTo(Outcome.SESSION_EXPIRED);
+
+        assertThat(ask(leader, identityOf(WRITER), add(session, 1))
+                        .getTransaction()
+                        .getSteps(0)
+                        .getNumber())
+                .isEqualTo(7);
+        assertThat(ask(leader, identityOf(OTHER), add(session, 1)).hasTransaction())
+                .isFalse();
+        assertThat(ask(leader, identityOf(WRITER), add(session, 1))
+                        .getTransaction()
+                        .getSteps(0)
+                        .getNumber())
+                .as("the owner's retry")
+                .isEqualTo(7);
+    }
+
+    @Test
+    void aUserWhoGetsTheNameOfARemovedOneGetsNeitherItsNumberNorItsSessions() {
+        SessionOpened old = open(identityOf(WRITER));
+        change(REMOVE_WRITER);
+        for (int id = 0; id < 3; id++) {
+            cluster.stop(id);
+            cluster.start(settings(id));
+        }
+        leader = cluster.leader();
+        put(WRITER);
+
+        assertThat(SessionIds.ownerOf(open(identityOf(WRITER)).getSession())).isEqualTo(3);
+        assertThat(ask(leader, identityOf(WRITER), set(old, 1, "x")).getOutcome())
+                .isEqualTo(Outcome.SESSION_EXPIRED);
+    }
+
+    @Test
+    void aLateCopyOfAChangeDoesNotUndoARevocation() {
+        UsersRequest.Builder late =
+                UsersRequest.newBuilder().setName("writer").setBasedOn(0).setPut(WRITER);
+        change(REMOVE_WRITER);
+        UsersReply reply = askUsers(late);
+        assertThat(reply.getSettled()).isTrue();
+        assertThat(reply.getUsersList()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatIsCutOffReportsNoUsersOnceItsLeaseHasEnded() {
+        cluster.filter((from, to, message) -> from != leader && to != leader);
+        cluster.await(() -> cluster.node(leader).published().lease.get() == null);
+        assertThat(askUsers(UsersRequest.newBuilder()).getSettled()).isFalse();
+    }
+
+    @Test
+    void aLeaderThatHasRunOutOfSessionIdsBeginsANewTerm() {
+        SessionIssuer issuer = new SessionIssuer();
+        long last = 0;
+        while (!issuer.isExhausted(4)) {
+            last = issuer.next(1, 4);
+        }
+        assertThat(last).isEqualTo(SessionIds.of(1, 4, SessionIds.USER_COUNTER_MAX));
+        assertThat(issuer.next(2, 4)).isEqualTo(SessionIssuer.NONE);
+        assertThat(issuer.next(SessionIds.NO_USER, 4)).isEqualTo(SessionIds.of(SessionIds.NO_USER, 4, 1));
+        assertThat(issuer.next(2, 5)).isEqualTo(SessionIds.of(2, 5, 1));
+
+        long term = cluster.node(leader).raft().currentTerm();
+        cluster.node(leader).offer(new Input.Resign());
+        cluster.await(() -> cluster.node(leader).raft().role() != Role.LEADER);
+        assertThat(cluster.node(cluster.leader()).raft().currentTerm()).isGreaterThan(term);
+    }
+
+    private Users users(int node) {
+        return cluster.node(node).gateway().access().users();
+    }
+
+    private void put(UserRecord user) {
+        change(UsersRequest.newBuilder().setName(user.getName()).setPut(user));
+    }
+
+    /** Repeats the request, as a client does, until a settled response shows its effect. */
+    private void change(UsersRequest.Builder change) {
+        long version = -1;
+        while (true) {
+            UsersReply reply = askUsers(change.clone().setBasedOn(version));
+            if (reply.getSettled()
+                    && reply.getUsersList().equals(change.hasPut() ? List.of(change.getPut()) : List.of())) {
+                return;
+            }
+            version = reply.getSettled() ? reply.getVersion() : version;
+            cluster.passMillis(1);
+        }
+    }
+
+    private UsersReply askUsers(UsersRequest.Builder request) {
+        ClientReply reply =
+                ask(leader, Identity.ROOT, ClientRequest.newBuilder().setUsers(request));
+        assertThat(reply.getOutcome()).as(reply.getReason()).isNotIn(Outcome.INVALID, Outcome.DENIED);
+        return reply.getUsers();
+    }
+
+    private SessionOpened open(Identity identity) {
+        return ask(leader, identity, ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
+                .getSession();
+    }
+
+    private ClientReply ask(int node, Identity identity, ClientRequest.Builder request) {
+        return send(node, identity, request).get();
+    }
+
+    /** Sends a request now; the supplier lets time pass until it has its response. */
+    private Supplier<ClientReply> send(int node, Identity identity, ClientRequest.Builder request) {
+        List<ClientReply> replies = new ArrayList<>();
+        ClientGateway gateway = cluster.node(node).gateway();
+        gateway.onRequest(
+                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
+        return () -> {
+            cluster.await(() -> !replies.isEmpty());
+            return replies.get(0);
+        };
+    }
+
+    private static ClientRequest.Builder forwarded(ClientRequest.Builder request) {
+        return request.setCaller(ForwardedCallers.encode(new Caller(Caller.Port.REDIS, "test", identityOf(WRITER))));
+    }
+
+    private static ClientRequest.Builder get(ReadMode mode) {
+        return ClientRequest.newBuilder()
+                .setGet(GetRequest.newBuilder().setKey(KEY).setMode(mode));
+    }
+
+    private static ClientRequest.Builder set(SessionOpened session, long number, String value) {
+        return ClientRequest.newBuilder()
+                .setSet(SetRequest.newBuilder()
+                        .setSession(session.getSession())
+                        .setBirthIndex(session.getBirthIndex())
+                        .setNumber(number)
+                        .setKey(KEY)
+                        .setValue(ByteString.copyFromUtf8(value)));
+    }
+
+    private static ClientRequest.Builder add(SessionOpened session, long number) {
+        return ClientRequest.newBuilder()
+                .setTransaction(TransactionRequest.newBuilder()
+                        .setSession(session.getSession())
+                        .setBirthIndex(session.getBirthIndex())
+                        .setNumber(number)
+                        .addSteps(KeyStep.newBuilder()
+                                .setKind(StepKind.ADD)
+                                .setKey(KEY)
+                                .setAmount(7)));
+    }
+}
