@@ -1,0 +1,242 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.tenure.cli.KvRun;
+import io.tenure.config.Settings;
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.SecuredCluster;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.LoggedLines;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code security} settings as an operator meets them: in {@code --check}, at a start, and in a restore. */
+@Timeout(120)
+final class SecuritySettingsTest {
+    private static final String NODE = "urn:tenure:prod:node";
+    private static final String FILES = "ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key";
+
+    @TempDir
+    Path folder;
+
+    private TestCertificates certificates;
+    private TlsFiles node;
+    private List<Integer> ports;
+    private String printed;
+
+    @BeforeEach
+    void issue() throws IOException {
+        certificates = new TestCertificates(folder.resolve("certs"), "prod");
+        node = certificates.node();
+        ports = FreePorts.find(2);
+    }
+
+    @Test
+    void checkLoadsTheFilesNextToTheSettings() throws IOException {
+        assertThat(tenure("--conf", settings("prod", "security: {" + FILES + "}"), "--check"))
+                .as(printed)
+                .isZero();
+
+        assertThat(printed)
+                .contains(
+                        "TLS in stage require for realm prod, with certificate " + node.certificate(),
+                        "without values",
+                        "the certificate expires at 20")
+                .doesNotContain("PRIVATE KEY");
+    }
+
+    @Test
+    void namesTheFileTheCauseAndTheRemedyForACertificate() throws IOException {
+        Instant now = Instant.now();
+        String file = node.certificate().toString();
+
+        assertCertificateRefused(
+                NODE,
+                each -> TestCertificates.forLoopback(each).notAfter(now.minusSeconds(60)),
+                file + " expired at",
+                "issue a new certificate");
+        assertCertificateRefused(
+                NODE,
+                each -> TestCertificates.forLoopback(each).notBefore(now.plusSeconds(600)),
+                file + " is not valid before",
+                "check the clocks");
+        assertCertificateRefused(
+                "urn:tenure:prod:root",
+                TestCertificates::forLoopback,
+                file + " is not a node's certificate, but that of urn:tenure:prod:root",
+                NODE);
+        assertCertificateRefused("urn:example:node", TestCertificates::forLoopback, file + " names no role", NODE);
+        assertCertificateRefused(
+                "urn:tenure:test:node",
+                TestCertificates::forLoopback,
+                file + " belongs to realm test",
+                "set security.realm: test");
+        assertCertificateRefused(
+                NODE,
+                each -> each.addSanDnsName("localhost"),
+                file + " lacks the key usage serverAuth",
+                "issue it with");
+        assertCertificateRefused(
+                NODE,
+                each -> TestCertificates.forLoopback(each).setKeyUsage(true, CertificateBuilder.KeyUsage.keyAgreement),
+                file + " lacks the key usage digitalSignature");
+        assertCertificateRefused(
+                NODE,
+                each -> each.addExtendedKeyUsageServerAuth().addSanDnsName("h1"),
+                file + " is not valid for 127.0.0.1",
+                "it is valid for h1");
+    }
+
+    @Test
+    void namesTheFileTheCauseAndTheRemedyForAKeyOrCa() throws IOException {
+        String key = Files.readString(node.key());
+
+        Files.writeString(node.key(), key.replace("PRIVATE KEY", "RSA PRIVATE KEY"));
+        assertRefused(node.key() + " is in PKCS#1", "openssl pkcs8", "encoding: PKCS8");
+        Files.writeString(node.key(), key.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
+        assertRefused(node.key() + " is encrypted", "openssl pkcs8");
+        Files.copy(certificates.root().key(), node.key(), StandardCopyOption.REPLACE_EXISTING);
+        assertRefused(node.key() + " is not the key of " + node.certificate());
+        Files.writeString(node.key(), key);
+        Files.copy(
+                new TestCertificates(folder.resolve("other"), "prod").ca(),
+                node.ca(),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertRefused(node.certificate() + " is not signed by a CA in " + node.ca(), "its issuer is CN=test CA");
+        Files.delete(node.ca());
+        assertRefused(node.ca() + " does not exist");
+    }
+
+    @Test
+    void refusesSettingsThatWouldNotDoWhatTheySay() throws IOException {
+        assertSettingsRefused(
+                "security: off",
+                "security: off is not allowed: not a group of settings; allowed: none, or a group of ca, certificate");
+        assertSettingsRefused("security:", "security: \"\" is not allowed");
+        assertSettingsRefused("security: {stage: accept}", "security.ca is missing");
+        assertSettingsRefused("security: {" + FILES + ", realm: 'a:b'}", "security.realm: a:b is not allowed");
+        assertSettingsRefused("security: {ca: ~/ca.pem}", "~ is not expanded");
+        assertSettingsRefused(
+                "security: {ca: a, certificate: b, key: \"-----BEGIN PRIVATE KEY-----\\nsecret\"}",
+                "security.key: PEM text is not allowed");
+        assertThat(printed).doesNotContain("secret");
+    }
+
+    @Test
+    void warnsOfEachUnprotectedPortBeyondLoopback() throws IOException {
+        assertThat(warningsAtStart("")).isEmpty();
+        assertThat(warningsAtStart("bindAddress: 0.0.0.0"))
+                .satisfiesExactly(
+                        peer -> assertThat(peer).contains("(peer port)", "security: none"),
+                        client -> assertThat(client).contains("(client port)"));
+        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: none")).isEmpty();
+        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: {" + FILES + ", stage: connect}"))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("security.stage: require"));
+        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: {" + FILES + "}"))
+                .isEmpty();
+        assertThat(mode("prod")).as("an existing directory becomes private too").isEqualTo("rwx------");
+    }
+
+    @Test
+    void aRestoreKeepsTheCertificatesByTheRealm() throws IOException {
+        Path backup = folder.resolve("tenure.backup");
+        try (ClusterWithPorts old = new ClusterWithPorts(folder.resolve("old"), 1, "")) {
+            assertThat(KvRun.of(old.client(), "backup", backup.toString()).exitCode())
+                    .isZero();
+        }
+
+        assertThat(tenure("restore", "--conf", settings("restored", "security: {" + FILES + "}"), backup.toString()))
+                .isEqualTo(1);
+        assertThat(printed).contains("set security.realm: prod");
+        assertThat(folder.resolve("restored")).doesNotExist();
+
+        String settings = settings("restored", "security: {" + FILES + ", realm: prod}");
+        assertThat(tenure("restore", "--conf", settings, backup.toString()))
+                .as(printed)
+                .isZero();
+        assertThat(mode("restored")).isEqualTo("rwx------");
+        try (TenureNode restored = TenureNode.start(Settings.load(settings));
+                BlockingLink link =
+                        new BlockingLink(Duration.ofSeconds(30), SecuredCluster.dialer(certificates.root(), ""))) {
+            assertThat(link.connect(new HostPort("127.0.0.1", restored.clientPort()))
+                            .getClusterId())
+                    .isEqualTo("restored");
+        }
+    }
+
+    private String mode(String clusterId) throws IOException {
+        return PosixFilePermissions.toString(
+                Files.getPosixFilePermissions(folder.resolve(clusterId).resolve("logs_node_0")));
+    }
+
+    private List<String> warningsAtStart(String more) throws IOException {
+        try (LoggedLines log = new LoggedLines()) {
+            TenureNode.start(Settings.load(settings("prod", more))).close();
+            return log.lines().stream()
+                    .filter(line -> line.contains("without passwords or TLS"))
+                    .toList();
+        }
+    }
+
+    private void assertCertificateRefused(String uri, UnaryOperator<CertificateBuilder> change, String... parts)
+            throws IOException {
+        certificates.issue("node", uri, change);
+        assertRefused(parts);
+    }
+
+    private void assertRefused(String... parts) throws IOException {
+        assertSettingsRefused("security: {" + FILES + "}", "prod.yaml:5: security: ");
+        assertThat(printed).contains(parts).hasLineCount(1);
+    }
+
+    private void assertSettingsRefused(String more, String message) throws IOException {
+        assertThat(tenure("--conf", settings("prod", more), "--check"))
+                .as(printed)
+                .isEqualTo(1);
+        assertThat(printed).contains(message);
+    }
+
+    private String settings(String clusterId, String more) throws IOException {
+        return Files.writeString(folder.resolve(clusterId + ".yaml"), """
+                nodeId: 0
+                clusterId: %s
+                dataDir: '%s'
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                %s
+                """.formatted(
+                                clusterId, folder.resolve(clusterId), ports.get(0), ports.get(1), more))
+                .toString();
+    }
+
+    private int tenure(String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter writer = new PrintWriter(text, true);
+        int exitCode = Main.commandLine(TenureNode::start)
+                .setOut(writer)
+                .setErr(writer)
+                .execute(words);
+        printed = text.toString();
+        return exitCode;
+    }
+}

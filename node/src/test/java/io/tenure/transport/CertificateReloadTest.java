@@ -1,0 +1,159 @@
+package io.tenure.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.tls.NodeKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A port whose certificate files change while it runs. */
+@Timeout(60)
+final class CertificateReloadTest {
+    @TempDir
+    Path folder;
+
+    private final LoggedLines log = new LoggedLines();
+    private EchoPort port;
+
+    @AfterEach
+    void close() throws IOException {
+        port.close();
+        log.close();
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        port = EchoPort.start(folder.resolve("old"));
+        port.tls.reloadEvery(20);
+    }
+
+    @Test
+    void brokenFilesKeepTheOldCertificateAndWarnOnce() throws Exception {
+        TlsFiles root = port.certificates.root();
+        String key = Files.readString(port.files.key());
+
+        replace(port.files.key(), Files.readString(root.key()));
+
+        log.await("keeps using those that it has: " + port.files.key() + " is not the key of "
+                + port.files.certificate());
+        assertThat(EchoPort.greet(port.connect(root))).isEqualTo("root");
+        assertThat(port.tls.isReloadFailing()).isTrue();
+        replace(port.files.key(), key);
+        Await.until("the files work again", () -> !port.tls.isReloadFailing());
+        assertThat(log.lines()).filteredOn(line -> line.startsWith("WARN")).hasSize(1);
+    }
+
+    @Test
+    void aNewCertificateReconnectsNodesButNoClients() throws Exception {
+        SSLSocket client = port.connect(port.certificates.root());
+        SSLSocket node = port.connect(port.files);
+        EchoPort.greet(client);
+        EchoPort.greet(node);
+        Instant expiry = Instant.parse("2099-01-01T00:00:00Z");
+
+        use(port.certificates.issue(
+                "next",
+                "urn:tenure:test:node",
+                next -> TestCertificates.forLoopback(next).notAfter(expiry)));
+
+        EchoPort.awaitClosed(node);
+        assertThat(port.tls.keys().certificateExpiry()).isEqualTo(expiry);
+        assertThat(EchoPort.echoes(client)).isTrue();
+        assertThat(port.connect(port.certificates.anonymous())
+                        .getSession()
+                        .getPeerPrincipal()
+                        .getName())
+                .isEqualTo("CN=next");
+    }
+
+    @Test
+    void theCaChangesThroughAFileWithBothAndTheOldOneLosesItsConnectionsAndSessions() throws Exception {
+        TestCertificates next = new TestCertificates(folder.resolve("next"), EchoPort.REALM);
+        Path both = Files.writeString(
+                folder.resolve("both.pem"), Files.readString(port.files.ca()) + Files.readString(next.ca()));
+        SSLContext oldRoot = trusting(both, port.certificates.root());
+        SSLContext nextRoot = trusting(both, next.root());
+        assertThat(EchoPort.greet(port.connect(nextRoot)))
+                .as("it does not offer a certificate of an unknown CA")
+                .isEqualTo("nobody");
+
+        reload(() -> replace(port.files.ca(), Files.readString(both)));
+        reload(() -> use(next.node()));
+        SSLSocket old = port.connect(oldRoot);
+        SSLSocket kept = port.connect(nextRoot);
+        assertThat(List.of(EchoPort.greet(old), EchoPort.greet(kept))).containsOnly("root");
+        SSLSocket resumed = port.connect(oldRoot);
+        EchoPort.greet(resumed);
+        assertThat(resumed.getSession().getCreationTime())
+                .isEqualTo(old.getSession().getCreationTime());
+
+        reload(() -> replace(port.files.ca(), Files.readString(next.ca())));
+
+        assertThat(identityOrRefusal(port.connect(oldRoot))).isIn("nobody", "refused");
+        EchoPort.awaitClosed(old);
+        EchoPort.awaitClosed(resumed);
+        assertThat(EchoPort.echoes(kept)).isTrue();
+        log.await("after the CA file changed: its certificate is not signed by a CA that this node trusts");
+    }
+
+    @Test
+    void aResumedSessionDoesNotOutliveItsCertificate() throws Exception {
+        Instant expiry = Instant.now().plusSeconds(3);
+        SSLContext brief = SecuredCluster.sslContext(
+                port.certificates.issue("brief", "urn:tenure:test:root", builder -> builder.notAfter(expiry)));
+        assertThat(EchoPort.greet(port.connect(brief))).isEqualTo("root");
+
+        Await.until("the certificate has expired", () -> Instant.now().isAfter(expiry));
+
+        assertThat(identityOrRefusal(port.connect(brief))).isEqualTo("refused");
+        log.await("its certificate has expired");
+    }
+
+    private static String identityOrRefusal(SSLSocket socket) {
+        try {
+            return EchoPort.greet(socket);
+        } catch (IOException e) {
+            return "refused";
+        }
+    }
+
+    private static SSLContext trusting(Path ca, TlsFiles files) {
+        return SecuredCluster.sslContext(new TlsFiles(ca, files.certificate(), files.key()));
+    }
+
+    private interface Change {
+        void make() throws IOException;
+    }
+
+    private void reload(Change change) throws IOException {
+        NodeKeys before = port.tls.keys();
+        change.make();
+        Await.until("the reload", () -> port.tls.keys() != before);
+    }
+
+    private void use(TlsFiles next) throws IOException {
+        replace(port.files.certificate(), Files.readString(next.certificate()));
+        replace(port.files.key(), Files.readString(next.key()));
+    }
+
+    /** The time of the last change stays the same, so only the contents show it. */
+    private void replace(Path file, String contents) throws IOException {
+        Path next = Files.setLastModifiedTime(
+                Files.writeString(folder.resolve("next.tmp"), contents), Files.getLastModifiedTime(file));
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

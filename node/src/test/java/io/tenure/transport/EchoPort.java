@@ -1,0 +1,202 @@
+package io.tenure.transport;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.tls.NodeKeys;
+import io.tenure.transport.tls.NodeTls;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+
+/** A port with TLS that sends its identity for a connection as a line, and then echoes it. The byte '!' stands for a valid token. */
+final class EchoPort implements AutoCloseable {
+    static final String REALM = "test";
+
+    final TestCertificates certificates;
+    final TlsFiles files;
+    final NodeTls tls;
+    final Network network;
+
+    /** The bytes that have reached the port's handlers. */
+    final AtomicLong receivedBytes = new AtomicLong();
+
+    final BlockingQueue<Channel> served = new LinkedBlockingQueue<>();
+
+    private final ScheduledExecutorService reloads = Executors.newSingleThreadScheduledExecutor();
+    private final ExecutorService workers = Executors.newCachedThreadPool();
+    private final List<Socket> sockets = new ArrayList<>();
+    private final Listener listener;
+
+    /** No handshake makes progress before {@link #runHandshakes}. */
+    EchoPort(Path folder, boolean acceptsPlaintext, PortRules.Kind kind, int connectionsMax, long memoryBytesMax)
+            throws IOException, TlsFileException {
+        certificates = new TestCertificates(folder, REALM);
+        files = certificates.node();
+        tls = new NodeTls(
+                new NodeKeys.Source(files, REALM, List.of("127.0.0.1")),
+                new NodeTls.Rules(acceptsPlaintext, true),
+                reloads);
+        network = Network.open(
+                        Thread::new,
+                        System::nanoTime,
+                        Runnable::run,
+                        new ClientMemory(memoryBytesMax, System::nanoTime))
+                .with(Optional.of(tls));
+        PortRules rules = new PortRules(
+                "a test", kind, connectionsMax, 2, () -> new FixedRecvByteBufAllocator(16 << 10).maxMessagesPerRead(1));
+        listener = Listener.open(network, new HostPort("127.0.0.1", 0), rules, channel -> {
+            channel.config().setAllowHalfClosure(true);
+            channel.pipeline().addLast(new Echo());
+            served.add(channel);
+        });
+    }
+
+    /** A port for clients in the stage require, whose handshakes run. */
+    static EchoPort start(Path folder) throws IOException, TlsFileException {
+        return new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
+    }
+
+    EchoPort runHandshakes() {
+        workers.execute(tls::servePeerHandshakes);
+        workers.execute(tls::serveClientHandshakes);
+        return this;
+    }
+
+    InetSocketAddress address() {
+        return listener.address();
+    }
+
+    Socket plaintext() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), address().getPort());
+        socket.setSoTimeout(20_000);
+        sockets.add(socket);
+        return socket;
+    }
+
+    SSLSocket connect(TlsFiles client) throws IOException {
+        return connect(SecuredCluster.sslContext(client));
+    }
+
+    SSLSocket connect(SSLContext context) throws IOException {
+        SSLSocket socket = SecuredCluster.socket(context, address().getPort());
+        sockets.add(socket);
+        return socket;
+    }
+
+    /** Sends a line, and returns the line of the identity. */
+    static String greet(Socket socket) throws IOException {
+        socket.getOutputStream().write('\n');
+        String identity = readLine(socket);
+        assertThat(readLine(socket)).isEmpty();
+        return identity;
+    }
+
+    static String readLine(Socket socket) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = socket.getInputStream().read();
+                next != '\n';
+                next = socket.getInputStream().read()) {
+            if (next < 0) {
+                throw new EOFException();
+            }
+            line.append((char) next);
+        }
+        return line.toString();
+    }
+
+    static boolean echoes(Socket socket) throws IOException {
+        socket.getOutputStream().write('?');
+        return socket.getInputStream().read() == '?';
+    }
+
+    /** Fails if the port has not closed the connection within the socket's timeout. */
+    static void awaitClosed(Socket socket) throws SocketTimeoutException {
+        try {
+            socket.getInputStream().readAllBytes();
+        } catch (SocketTimeoutException e) {
+            throw e;
+        } catch (IOException e) {
+            assertThat(e).isInstanceOfAny(SocketException.class, SSLException.class);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        reloads.shutdownNow();
+        workers.shutdownNow();
+        network.close();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The tests see what arrives.
+    private final class Echo extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            ctx.writeAndFlush(
+                    Unpooled.copiedBuffer(ChannelSecurity.of(ctx.channel()).identity() + "\n", US_ASCII));
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            receivedBytes.addAndGet(bytes.readableBytes());
+            if (bytes.bytesBefore((byte) '!') >= 0) {
+                // Like the real ports, it gets to the token in a later turn.
+                ctx.executor().execute(ChannelSecurity.of(ctx.channel())::onAuthenticated);
+            }
+            ctx.writeAndFlush(bytes);
+            ctx.channel().config().setAutoRead(ctx.channel().isWritable());
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+            ctx.channel().config().setAutoRead(ctx.channel().isWritable());
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof ChannelInputShutdownEvent) {
+                ctx.writeAndFlush(Unpooled.copiedBuffer("end", US_ASCII)).addListener(ChannelFutureListener.CLOSE);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+    }
+}

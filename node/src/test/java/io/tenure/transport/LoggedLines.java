@@ -1,0 +1,51 @@
+package io.tenure.transport;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.LoggerFactory;
+
+/** Collects what the node logs from level INFO up, until it is closed. */
+public final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.tenure");
+    private final Level levelBefore = logger.getLevel();
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    public LoggedLines() {
+        start();
+        logger.setLevel(Level.INFO);
+        logger.setAdditive(false);
+        logger.addAppender(this);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        lines.add(event.getLevel() + " " + event.getFormattedMessage()
+                + (event.getThrowableProxy() == null
+                        ? ""
+                        : " " + event.getThrowableProxy().getClassName()));
+    }
+
+    public List<String> lines() {
+        return List.copyOf(lines);
+    }
+
+    /** Waits for a line that has this text. */
+    public void await(String text) {
+        try {
+            Await.until(text, () -> lines.stream().anyMatch(line -> line.contains(text)));
+        } catch (AssertionError e) {
+            throw new AssertionError("no line has \"" + text + "\" in " + lines, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(this);
+        logger.setAdditive(true);
+        logger.setLevel(levelBefore);
+    }
+}

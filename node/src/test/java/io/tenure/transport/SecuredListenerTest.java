@@ -1,0 +1,354 @@
+package io.tenure.transport;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.SecuredCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** TLS and the limits before authentication, on real sockets. */
+@Timeout(60)
+final class SecuredListenerTest {
+    @TempDir
+    Path folder;
+
+    private final LoggedLines log = new LoggedLines();
+    private EchoPort port;
+
+    @AfterEach
+    void close() throws IOException {
+        port.close();
+        log.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePortKnowsTheIdentityBeforeItsFirstRead(boolean acceptsPlaintext) throws Exception {
+        port = new EchoPort(folder, acceptsPlaintext, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
+
+        assertThat(EchoPort.greet(port.connect(port.files))).isEqualTo("node");
+        assertThat(EchoPort.greet(port.connect(port.certificates.root()))).isEqualTo("root");
+        assertThat(EchoPort.greet(port.connect(port.certificates.user("alice"))))
+                .isEqualTo("user:alice");
+        assertThat(EchoPort.greet(port.connect(port.certificates.anonymous()))).isEqualTo("nobody");
+        Socket plaintext = port.plaintext();
+        assertThat(EchoPort.greet(plaintext)).isEqualTo(acceptsPlaintext ? "plaintext" : "needs_tls");
+        assertThat(port.tls.plaintextConnections()).isEqualTo(acceptsPlaintext ? 1 : 0);
+        plaintext.close();
+        Await.until("it is no longer counted", () -> port.tls.plaintextConnections() == 0);
+    }
+
+    @Test
+    void refusesCertificatesWithTheCauseInTheLog() throws Exception {
+        port = EchoPort.start(folder);
+        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+
+        assertRefused(
+                port.certificates.issue("a", "urn:tenure:other:root", UnaryOperator.identity()),
+                "belongs to realm other, not to test");
+        assertRefused(
+                port.certificates.issue("b", "urn:example:root", UnaryOperator.identity()),
+                "its certificate names no role");
+        assertRefused(
+                port.certificates.issue(
+                        "c",
+                        "urn:tenure:test:root",
+                        old -> old.notBefore(yesterday.minusSeconds(9)).notAfter(yesterday)),
+                "its certificate has expired");
+        SSLSocket old = port.connect(port.certificates.root());
+        old.setEnabledProtocols(new String[] {"TLSv1.2"});
+        assertThatThrownBy(old::startHandshake).hasMessageContaining("protocol_version");
+        log.await("it does not offer TLS 1.3");
+        assertThat(port.served).isEmpty();
+    }
+
+    private void assertRefused(TlsFiles client, String cause) throws IOException {
+        SSLSocket socket = port.connect(client);
+        assertThatThrownBy(() -> EchoPort.greet(socket)).hasMessageContaining("Received fatal alert: certificate");
+        log.await(cause);
+    }
+
+    @Test
+    void theEventLoopDoesNoPartOfAHandshake() throws Exception {
+        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE);
+        SSLSocket accepted = port.connect(port.certificates.root());
+        accepted.setSoTimeout(300);
+        assertThatThrownBy(accepted::startHandshake).isInstanceOf(SocketTimeoutException.class);
+
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> failure = dial(server.getLocalSocketAddress());
+            try (Socket dialed = server.accept()) {
+                dialed.setSoTimeout(300);
+                assertThatThrownBy(dialed.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+                port.runHandshakes();
+                dialed.setSoTimeout(20_000);
+                assertThat(dialed.getInputStream().read()).as("a ClientHello").isEqualTo(0x16);
+            }
+            assertThat(failure.get()).contains("closed the connection during the TLS handshake");
+        }
+    }
+
+    @Test
+    void aNodeDialsOnlyNodesOfItsRealmAtTheirOwnHost() throws Exception {
+        port = EchoPort.start(folder);
+
+        assertThat(dial(port.address()).get()).isEqualTo("node\n");
+        InetAddress otherName = InetAddress.getByAddress(
+                "other.test", InetAddress.getLoopbackAddress().getAddress());
+        assertThat(dial(new InetSocketAddress(otherName, port.address().getPort()))
+                        .get())
+                .contains("No subject alternative DNS name matching other.test");
+        assertThat(dialServerWith(port.certificates.issue("a", "urn:tenure:test:root", TestCertificates::forLoopback)))
+                .contains("not that of a node");
+        assertThat(dialServerWith(port.certificates.issue("b", "urn:tenure:other:node", TestCertificates::forLoopback)))
+                .contains("belongs to realm other");
+        assertThat(dialServerWith(new TestCertificates(folder.resolve("other"), "test").node()))
+                .contains("not signed by a CA that this node trusts");
+    }
+
+    private String dialServerWith(TlsFiles files) throws Exception {
+        try (ServerSocket server = SecuredCluster.sslContext(files)
+                .getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> result = dial(server.getLocalSocketAddress());
+            try (SSLSocket dialed = (SSLSocket) server.accept()) {
+                assertThatThrownBy(dialed::startHandshake).isInstanceOf(IOException.class);
+            }
+            return result.get();
+        }
+    }
+
+    /** The first bytes that arrive, or the message of the failure. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The server is listening.
+    private CompletableFuture<String> dial(SocketAddress address) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        port.network
+                .channels()
+                .connect(
+                        address,
+                        20_000,
+                        channel -> channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext ctx, Object message) {
+                                result.complete(((ByteBuf) message).toString(US_ASCII));
+                                ((ByteBuf) message).release();
+                            }
+
+                            @Override
+                            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                                if (cause instanceof SSLException) {
+                                    result.complete(cause.getMessage());
+                                }
+                            }
+                        }));
+        return result;
+    }
+
+    @Test
+    void aStrangerGetsOnlyFourKibibytesThrough() throws Exception {
+        port = EchoPort.start(folder);
+        List<Socket> strangers = List.of(port.connect(port.certificates.anonymous()), port.plaintext());
+
+        for (Socket stranger : strangers) {
+            stranger.getOutputStream().write(new byte[10_000]);
+        }
+
+        for (Socket stranger : strangers) {
+            EchoPort.awaitClosed(stranger);
+        }
+        assertThat(port.receivedBytes).hasValue(2 * 4096);
+        log.await("it sent more than 4096 bytes before it authenticated");
+    }
+
+    @Test
+    void whatFollowsATokenArrivesWholeAndBeforeTheEndOfTheInput() throws Exception {
+        port = EchoPort.start(folder);
+        String sent = "!" + "abcdefg".repeat(10_000);
+        SSLSocket socket = port.connect(port.certificates.anonymous());
+
+        socket.getOutputStream().write(sent.getBytes(US_ASCII));
+        socket.shutdownOutput();
+
+        assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII)).isEqualTo("nobody\n" + sent + "end");
+    }
+
+    @Test
+    void aClientMayCloseItsSideBeforeTheHandshakeIsProcessed() throws Exception {
+        port = EchoPort.start(folder);
+        SSLContext root = SecuredCluster.sslContext(port.certificates.root());
+
+        for (int i = 0; i < 10; i++) {
+            SSLSocket socket = port.connect(root);
+            socket.getOutputStream().write('a');
+            socket.shutdownOutput();
+            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                    .isEqualTo("root\naend");
+        }
+    }
+
+    @Test
+    void aHandshakeHasABoundedSize() throws Exception {
+        port = EchoPort.start(folder);
+        Socket socket = port.plaintext();
+        // A ClientHello of 30,000 bytes, in records of one byte each.
+        byte[] header = {1, 0, 0x75, 0x30};
+        ByteArrayOutputStream records = new ByteArrayOutputStream();
+        for (int i = 0; i < 6_000; i++) {
+            records.writeBytes(new byte[] {0x16, 3, 3, 0, 1, i < header.length ? header[i] : 0});
+        }
+
+        socket.getOutputStream().write(records.toByteArray());
+
+        log.await("its TLS handshake is larger than 32 KiB");
+        EchoPort.awaitClosed(socket);
+    }
+
+    @Test
+    void keyUpdatesWorkButAreLimited() throws Exception {
+        port = EchoPort.start(folder);
+        SSLSocket socket = port.connect(port.certificates.root());
+        EchoPort.greet(socket);
+
+        for (int i = 0; i < 32; i++) {
+            socket.startHandshake(); // In TLS 1.3, this updates the keys.
+            assertThat(EchoPort.echoes(socket)).isTrue();
+        }
+        socket.startHandshake();
+
+        log.await("more than 32 TLS records without data");
+    }
+
+    @Test
+    void strangersMakeRoomOnAFullPort() throws Exception {
+        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
+        TlsFiles root = port.certificates.root();
+        SSLSocket first = port.connect(root);
+        EchoPort.greet(first);
+        Socket oldest = port.plaintext();
+        EchoPort.greet(oldest);
+
+        for (int i = 0; i < 20; i++) {
+            port.plaintext();
+        }
+
+        assertThat(EchoPort.greet(port.connect(root))).isEqualTo("root");
+        EchoPort.awaitClosed(oldest);
+        assertThat(EchoPort.echoes(first)).isTrue();
+        log.await("a newer connection needed its place");
+    }
+
+    @Test
+    void onThePeerPortOnlyANodeKeepsItsPlace() throws Exception {
+        port = new EchoPort(folder, false, PortRules.Kind.PEERS, 3, 0).runHandshakes();
+        SSLSocket node = port.connect(port.files);
+        EchoPort.greet(node);
+        SSLSocket root = port.connect(port.certificates.root());
+        EchoPort.greet(root);
+
+        for (int i = 0; i < 5; i++) {
+            port.plaintext();
+        }
+
+        log.await("closed connection " + root.getLocalSocketAddress());
+        assertThat(EchoPort.echoes(node))
+                .as("the budget for clients, of 0 bytes, does not apply")
+                .isTrue();
+    }
+
+    @Test
+    void theBudgetCountsUnfinishedHandshakesAndClosesThemFirst() throws Exception {
+        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, 200 << 10).runHandshakes();
+        SSLSocket root = port.connect(port.certificates.root());
+        EchoPort.greet(root);
+        port.network.memory().open(port.served.take(), "test").add(100 << 10);
+
+        for (int i = 0; i < 10; i++) {
+            port.plaintext().getOutputStream().write(new byte[] {0x16, 3, 3, 0x30, 0});
+        }
+
+        log.await("closed unauthenticated connection");
+        assertThat(EchoPort.echoes(root)).isTrue();
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsHeldBackAndLosesNothing() throws Exception {
+        port = EchoPort.start(folder);
+        SSLSocket socket = port.connect(port.certificates.root());
+        EchoPort.greet(socket);
+        Channel channel = port.served.take();
+        byte[] sent = new byte[24 << 20];
+        new Random(1).nextBytes(sent);
+
+        CompletableFuture<Void> writing = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        socket.getOutputStream().write(sent);
+                        socket.shutdownOutput();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                task -> new Thread(task).start());
+        Await.until("the port stops reading", () -> !channel.config().isAutoRead());
+
+        assertThat(writing).isNotDone();
+        assertThat(channel.bytesBeforeWritable()).isBetween(1L, 1L << 20);
+        assertThat(Arrays.equals(socket.getInputStream().readNBytes(sent.length), sent))
+                .isTrue();
+        assertThat(socket.getInputStream().readAllBytes()).asString(US_ASCII).isEqualTo("end");
+    }
+
+    @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The channel's state shows what has happened.
+    void aLargeWriteIsEncryptedInSlicesAndCountedAndDroppedAtOnce() throws Exception {
+        port = EchoPort.start(folder);
+        EchoPort.greet(port.connect(port.certificates.root()));
+        Channel channel = port.served.take();
+        ByteBuf large = Unpooled.wrappedBuffer(new byte[32 << 20]);
+
+        channel.eventLoop()
+                .submit(() -> {
+                    channel.writeAndFlush(large);
+                    assertThat(large.readerIndex()).isBetween(1, 128 << 10);
+                    assertThat(channel.bytesBeforeWritable()).isGreaterThan(31L << 20);
+                    channel.close();
+                    assertThat(channel.isOpen()).isFalse();
+                })
+                .sync();
+
+        Await.until("the memory is free", () -> large.refCnt() == 0);
+    }
+}
