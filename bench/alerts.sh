@@ -5,7 +5,7 @@
 #   bench/alerts.sh [--base-port P]
 #
 # Node i takes the ports P+100+i, P+200+i and P+280+i, Prometheus P+290, all on loopback (default: 7600). Needs prometheus, promtool,
-# curl, jq, and the jars (mvn package -DskipTests). Exit code 1 if an alert does not fire or a query has no data, 2 if it could not run.
+# curl, jq, openssl, and the jars (mvn package -DskipTests). Exit code 1 if an alert does not fire or a query has no data, 2 if it could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 rules="$root/deploy/monitoring/alerts.yaml"
@@ -34,7 +34,7 @@ fi
 
 java=java
 if [ -n "${JAVA_HOME:-}" ]; then java="$JAVA_HOME/bin/java"; fi
-for program in "$java" prometheus promtool curl jq; do
+for program in "$java" prometheus promtool curl jq openssl; do
   command -v "$program" > /dev/null || fail 2 "no $program found"
 done
 for jar in node/target/node.jar client/target/kv.jar; do
@@ -95,6 +95,7 @@ start_node() { # ID
       printf '  - {id: %s, peer: "127.0.0.1:%s", client: "127.0.0.1:%s"}\n' "$id" $((base + 100 + id)) $((base + 200 + id))
     done
     printf 'http: {port: %s}\nscrub: {everyMillis: 3000}\n' $((base + 280 + $1))
+    printf 'security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key, stage: accept, reloadMillis: 1000}\n'
     if [ "$1" -eq 2 ]; then printf 'limits: {dataBytesMax: 8 MiB, diskReserveBytes: 1 MiB}\n'; fi
   } > "$work/node$1.yaml"
   (cd "$work" && exec "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" --conf "node$1.yaml") < /dev/null > "$work/node$1.out" 2>&1 &
@@ -207,12 +208,24 @@ add_data() { # VALUES, of 64 KiB
   ask --fail --fail-early --request PUT --data-binary "@$work/value" "$(http 0)/keys/large$batch-[1-$1]" > /dev/null
 }
 
+certs() { "$java" "${jvm[@]}" -jar "$root/node/target/node.jar" certs --realm alerts --nodes 127.0.0.1 "$@" > /dev/null; }
+
+# The nodes reload these files, and go on serving in plaintext.
+age_certificates() {
+  [ ! -e "$work/aged" ] || return 0
+  touch "$work/aged"
+  certs --out "$work/certs" --renew --days 7
+  openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=old -days 7 2> /dev/null >> "$work/certs/ca.pem"
+}
+spoil_key() { echo spoilt > "$work/certs/127.0.0.1.key"; }
+
 kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
 damage() { printf XXXX | dd of="$work/data/logs_node_$1/logs.txt" bs=1 seek=100 conv=notrunc 2> /dev/null; }
 
 # ---------------------------------------------------------------------------------------------- the run
 
 head -c 65536 /dev/zero | tr '\0' v > "$work/value"
+certs --out "$work/certs"
 for id in 0 1 2; do start_node "$id"; done
 for id in 0 1 2; do await 2 "node $id is not ready" answers "$(http "$id")/readyz"; done
 start_prometheus
@@ -222,6 +235,8 @@ echo "The rules pass promtool. Shortened here: for to 2 s, ranges to 20 s, the o
 
 fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no disk is made slow here" write_and_read
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
+fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
+fire TenureCertificateReloadFailing "the key file overwritten" spoil_key
 fire TenureLongPauses "SIGSTOP of the leader for 0.6 s, again and again" pause_leader
 fire "TenureLeaseGaps TenureMemberCommunicationSlow" "SIGSTOP of both followers for 1.3 s, again and again" pause_followers
 fire "TenureExcessiveDatabaseGrowth TenureDatabaseQuotaLowSpace TenureHighNumberOfFailedProposals TenureDiskFull TenureMemberBehind" \

@@ -112,6 +112,30 @@ groups:
           summary: "Member {{ $labels.instance }} has corrupt files and does not serve until they are repaired."
           description: "The node repairs them from the other members. Do not restart it. Its log names the files. Consider replacing the disk."
 
+      - alert: TenureCertificateExpiresSoon
+        expr: tenure_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left."
+          description: "When it has expired, no peer or client can connect to the node. Replace the files; the node reloads them without a restart."
+
+      - alert: TenureCaExpiresSoon
+        expr: tenure_ca_expiry_timestamp_seconds - time() < 60 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A CA that {{ $labels.instance }} trusts has {{ $value | humanizeDuration }} left."
+          description: "Move all nodes and clients to a new CA, and then remove the old one from the CA file."
+
+      - alert: TenureCertificateReloadFailing
+        expr: tenure_certificate_reload_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.instance }} cannot use its certificate files, and keeps the earlier ones."
+          description: "The node would refuse to start with these files. Its log names the file and the cause."
+
       - alert: TenureLeaseGaps
         expr: sum by (job) (increase(tenure_lease_gaps_total{cause="expired"}[15m])) > 2
         for: 5m

@@ -109,12 +109,12 @@ final class Listeners {
                         .orElse(null)));
         openPeerPort();
         ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
-        openRequired(settings.clientBind(), "client port", server::open);
+        openRequired(settings, settings.clientBind(), "client port", server::open);
         clients = server;
     }
 
     void openPeerPort() {
-        openRequired(settings.peerBind(), "peer port", peers::open);
+        openRequired(settings, settings.peerBind(), "peer port", peers::open);
     }
 
     void connectToPeers() {
@@ -177,7 +177,7 @@ final class Listeners {
                 settings.limits().valueBytesMax());
     }
 
-    private void openRequired(HostPort address, String name, Port port) {
+    static void openRequired(Settings settings, HostPort address, String name, Port port) {
         try {
             port.open(address);
         } catch (BindException e) {

@@ -216,11 +216,10 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private void identify(Identity found) {
         identity = found;
         state = State.IDENTIFIED;
-        boolean isPeerPort = port.rules().kind() == PortRules.Kind.PEERS;
-        if (found.equals(Identity.PLAINTEXT) || (isPeerPort ? found.equals(Identity.NODE) : !found.isAnonymous())) {
+        if (authenticates(found)) {
             onAuthenticated();
         }
-        if (found.equals(Identity.PLAINTEXT) && !isPeerPort) {
+        if (found.equals(Identity.PLAINTEXT) && port.rules().kind() != PortRules.Kind.PEERS) {
             port.tls().countPlaintext(channel);
         }
         if (channel.isOpen()) {
@@ -228,6 +227,15 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             // By then, the port has heard of a connection that was closed to make room for this one.
             channel.eventLoop().execute(this::serve);
         }
+    }
+
+    private boolean authenticates(Identity found) {
+        return switch (port.rules().kind()) {
+            case PEERS -> found.equals(Identity.NODE) || found.equals(Identity.PLAINTEXT);
+            case CLIENTS -> !found.isAnonymous();
+            // The certificate of a removed user stays valid, and this port finds that out only with a request.
+            case HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
+        };
     }
 
     private void serve() {

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Collects what the node logs from level INFO up, until it is closed. */
+/** Collects what the node and its libraries log from level INFO up, until it is closed. */
 public final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.tenure");
+    /** Marks a line that was logged with an exception. */
+    public static final String STACK_TRACE = " with a stack trace of ";
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io");
     private final Level levelBefore = logger.getLevel();
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
@@ -26,7 +29,7 @@ public final class LoggedLines extends AppenderBase<ILoggingEvent> implements Au
         lines.add(event.getLevel() + " " + event.getFormattedMessage()
                 + (event.getThrowableProxy() == null
                         ? ""
-                        : " " + event.getThrowableProxy().getClassName()));
+                        : STACK_TRACE + event.getThrowableProxy().getClassName()));
     }
 
     public List<String> lines() {

@@ -18,12 +18,15 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.transport.Network;
 import io.tenure.transport.Traffic;
+import io.tenure.transport.tls.NodeKeys;
 import io.tenure.transport.tls.NodeTls;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Exports a node's metrics to Prometheus. Where etcd has the same metric, its name is used with our prefix, so that its
@@ -99,24 +102,27 @@ public final class NodeMetrics {
                 "tenure_security_stage",
                 "The setting security.stage: 1 for accept, 2 for connect and 3 for require. 0 without TLS.",
                 settings.security().map(security -> security.stage().number()).orElse(0));
-        tls.ifPresent(node -> {
-            text.gauge(
-                    "tenure_certificate_expiry_timestamp_seconds",
-                    "When this node's certificate expires, as Unix time.",
-                    node.keys().certificateExpiry().getEpochSecond());
-            text.gauge(
-                    "tenure_ca_expiry_timestamp_seconds",
-                    "When the first certificate in the CA file expires, as Unix time.",
-                    node.keys().caExpiry().getEpochSecond());
-            text.gauge(
-                    "tenure_certificate_reload_failing",
-                    "1 while the certificate files cannot be used and the node keeps its earlier ones, otherwise 0.",
-                    one(node.isReloadFailing()));
-            text.gauge(
-                    "tenure_plaintext_connections",
-                    "The number of client connections that are served without TLS.",
-                    node.plaintextConnections());
-        });
+        text.gauge(
+                "tenure_certificate_expiry_timestamp_seconds",
+                "When this node's certificate expires, as Unix time. +Inf without TLS.",
+                expiry(NodeKeys::certificateExpiry));
+        text.gauge(
+                "tenure_ca_expiry_timestamp_seconds",
+                "When the first certificate in the CA file expires, as Unix time. +Inf without TLS.",
+                expiry(NodeKeys::caExpiry));
+        text.gauge(
+                "tenure_certificate_reload_failing",
+                "1 while the certificate files cannot be used and the node keeps its earlier ones, otherwise 0.",
+                one(tls.filter(NodeTls::isReloadFailing).isPresent()));
+        tls.ifPresent(node -> text.gauge(
+                "tenure_plaintext_connections",
+                "The number of client connections that are served without TLS.",
+                node.plaintextConnections()));
+    }
+
+    private double expiry(Function<NodeKeys, Instant> which) {
+        return tls.map(node -> (double) which.apply(node.keys()).getEpochSecond())
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     private static void addProcess(MetricText text) {

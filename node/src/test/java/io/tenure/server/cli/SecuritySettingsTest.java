@@ -13,7 +13,6 @@ import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.SecuredCluster;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.FreePorts;
-import io.tenure.transport.LoggedLines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -143,19 +142,15 @@ final class SecuritySettingsTest {
     }
 
     @Test
-    void warnsOfEachUnprotectedPortBeyondLoopback() throws IOException {
-        assertThat(warningsAtStart("")).isEmpty();
-        assertThat(warningsAtStart("bindAddress: 0.0.0.0"))
-                .satisfiesExactly(
-                        peer -> assertThat(peer).contains("(peer port)", "security: none"),
-                        client -> assertThat(client).contains("(client port)"));
-        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: none")).isEmpty();
-        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: {" + FILES + ", stage: connect}"))
-                .hasSize(2)
-                .allMatch(line -> line.endsWith("security.stage: require"));
-        assertThat(warningsAtStart("bindAddress: 0.0.0.0\nsecurity: {" + FILES + "}"))
-                .isEmpty();
-        assertThat(mode("prod")).as("an existing directory becomes private too").isEqualTo("rwx------");
+    void anExistingDataDirectoryBecomesPrivate() throws IOException {
+        TenureNode.start(Settings.load(settings("prod", ""))).close();
+        Files.setPosixFilePermissions(
+                folder.resolve("prod").resolve("logs_node_0"), PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        TenureNode.start(Settings.load(settings("prod", "security: {" + FILES + "}")))
+                .close();
+
+        assertThat(mode("prod")).isEqualTo("rwx------");
     }
 
     @Test
@@ -188,15 +183,6 @@ final class SecuritySettingsTest {
     private String mode(String clusterId) throws IOException {
         return PosixFilePermissions.toString(
                 Files.getPosixFilePermissions(folder.resolve(clusterId).resolve("logs_node_0")));
-    }
-
-    private List<String> warningsAtStart(String more) throws IOException {
-        try (LoggedLines log = new LoggedLines()) {
-            TenureNode.start(Settings.load(settings("prod", more))).close();
-            return log.lines().stream()
-                    .filter(line -> line.contains("without passwords or TLS"))
-                    .toList();
-        }
     }
 
     private void assertCertificateRefused(String uri, UnaryOperator<CertificateBuilder> change, String... parts)

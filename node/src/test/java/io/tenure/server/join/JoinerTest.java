@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
+import io.tenure.client.security.Credentials;
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.tls.Dialer;
+import io.tenure.protocol.tls.TestCertificates;
+import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.ClusterWithPorts;
 import io.tenure.server.NodeSecurity;
 import io.tenure.server.TenureNode;
@@ -53,6 +56,7 @@ final class JoinerTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private List<Integer> ports;
     private TenureClient client;
+    private String moreSettings = "";
 
     @BeforeEach
     void findPorts() throws IOException {
@@ -82,6 +86,22 @@ final class JoinerTest {
                 .as("the first address does not found a second cluster")
                 .containsExactly(1, 2, 3);
         assertThat(client.get("kept")).contains("yes");
+    }
+
+    @Test
+    void anOrchestratedClusterIsFoundedOverTls() throws Exception {
+        TestCertificates certificates = new TestCertificates(directory, "test");
+        certificates.node();
+        TlsFiles root = certificates.root();
+        moreSettings = "security: {ca: ca.pem, certificate: node.pem, key: node.key}\n";
+        client.close();
+        client = TenureClient.connect(
+                ClientOptions.of(clients(1).get(0).toString()).withTimeout(Duration.ofSeconds(60)),
+                Credentials.trusting(root.ca()).withCertificate(root.certificate(), root.key()));
+
+        startAutomatically(0, 1, 2);
+
+        assertThat(voters()).containsExactly(0, 1, 2);
     }
 
     @Test
@@ -263,7 +283,7 @@ final class JoinerTest {
     private NewNodeSettings settings(int machine, String clusterId) throws IOException {
         Path file = Files.writeString(
                 directory.resolve(machine + ".yaml"),
-                "clusterId: " + clusterId + "\ndataDir: '" + dataDir(machine) + "'\n");
+                "clusterId: " + clusterId + "\ndataDir: '" + dataDir(machine) + "'\n" + moreSettings);
         HostPort peer = new HostPort("127.0.0.1", ports.get(MACHINES + machine));
         return new NewNodeSettings(
                 file.toString(),

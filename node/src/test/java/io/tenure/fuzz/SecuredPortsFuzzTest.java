@@ -1,0 +1,199 @@
+package io.tenure.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.netty.util.ResourceLeakDetector;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
+import io.tenure.client.security.Rights;
+import io.tenure.client.security.Token;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.ConnectionRole;
+import io.tenure.protocol.proto.GetRequest;
+import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.SetRequest;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.Await;
+import io.tenure.transport.LoggedLines;
+import io.tenure.transport.RawConnection;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends spoilt input to every port of a secured node, at each step from the first byte to an authenticated request. No caller may write,
+ * so the node must stay as it was. {@code -Dfuzz.rounds=N} makes the run longer.
+ */
+final class SecuredPortsFuzzTest {
+    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 6);
+    private static final int MILLIS_MAX = 20_000;
+
+    private final Choices choices = Choices.by(new SplittableRandom(1));
+    private final Token token = Token.generate();
+
+    /** A port, the bytes that authenticate on it, and the requests that follow them. */
+    private record Port(int number, ByteString login, ByteString requests) {}
+
+    @Test
+    void nothingChangesAndNothingLeaks(@TempDir Path folder) throws Exception {
+        ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
+        try (SecuredCluster cluster = new SecuredCluster(folder, 1);
+                LoggedLines log = new LoggedLines();
+                TenureClient root = TenureClient.connect(
+                        cluster.addresses(),
+                        Credentials.trusting(cluster.root().ca())
+                                .withCertificate(
+                                        cluster.root().certificate(),
+                                        cluster.root().key()))) {
+            root.users().add("reader", Rights.NONE.withRead(""), token);
+            root.set("k", "v");
+            Path entries = cluster.directory(0).resolve("logs.txt");
+            byte[] before = Files.readAllBytes(entries);
+            long filesBefore = openFiles();
+
+            fuzz(cluster);
+
+            Await.until("all connections are closed", () -> openFiles() <= filesBefore);
+            System.gc(); // The next buffer that is allocated reports those that were lost.
+            assertThat(root.get("k")).contains("v");
+            assertThat(entries).hasBinaryContent(before);
+            assertThat(log.lines())
+                    .anyMatch(line -> line.contains("TLS with"))
+                    .noneMatch(line -> line.startsWith("ERROR")
+                            || line.contains(LoggedLines.STACK_TRACE)
+                            || line.contains(token.secret()))
+                    .allMatch(line -> line.chars().noneMatch(Character::isISOControl));
+        } finally {
+            ResourceLeakDetector.setLevel(levelBefore);
+        }
+    }
+
+    private void fuzz(SecuredCluster cluster) throws IOException {
+        SSLContext anonymous = SecuredCluster.sslContext(cluster.certificates().anonymous());
+        SSLContext monitor = SecuredCluster.sslContext(cluster.certificates().monitor());
+        SSLContext node = SecuredCluster.sslContext(cluster.nodeFiles());
+        byte[] clientHello = clientHello(anonymous);
+        for (int round = 0; round < ROUNDS; round++) {
+            for (Port port : ports(cluster)) {
+                byte[] whole = port.login().concat(port.requests()).toByteArray();
+                send(connect(port), Spoiler.bytes(whole, choices));
+                send(connect(port), Spoiler.bytes(clientHello, choices));
+                send(connect(port), FramedBytes.join(clientHello, spoiltRecord()));
+                send(secure(anonymous, connect(port)), Spoiler.bytes(whole, choices));
+                send(
+                        secure(anonymous, connect(port)),
+                        FramedBytes.join(
+                                port.login().toByteArray(),
+                                Spoiler.bytes(port.requests().toByteArray(), choices)));
+                SSLContext certified = port.number() == cluster.peerPort(0) ? node : monitor;
+                send(secure(certified, connect(port)), Spoiler.bytes(whole, choices));
+                Socket underTls = connect(port);
+                secure(certified, underTls).getOutputStream().write(port.login().toByteArray());
+                send(underTls, spoiltRecord());
+            }
+        }
+    }
+
+    private List<Port> ports(SecuredCluster cluster) {
+        ByteString key = ByteString.copyFromUtf8("k");
+        ByteString frames = ByteString.copyFrom(FramedBytes.join(
+                FramedBytes.of(ClientRequest.newBuilder()
+                        .setId(1)
+                        .setGet(GetRequest.newBuilder().setKey(key))
+                        .build()),
+                FramedBytes.of(ClientRequest.newBuilder()
+                        .setId(2)
+                        .setSet(SetRequest.newBuilder()
+                                .setSession(1L << 32 | 1)
+                                .setNumber(1)
+                                .setKey(key)
+                                .setValue(key))
+                        .build())));
+        Hello.Builder hello = RawConnection.clientHello().setToken(token.secret());
+        Hello ofNoMember = RawConnection.clientHello()
+                .setRole(ConnectionRole.PEER)
+                .setClusterId("another")
+                .setNodeId(7)
+                .build();
+        ByteString auth = ByteString.copyFromUtf8("AUTH reader " + token.secret() + "\r\n");
+        ByteString commands = ByteString.copyFromUtf8(
+                "*2\r\n$3\r\nGET\r\n$1\r\nk\r\nMULTI\r\nSET k w\r\nEXEC\r\nRESET\r\nDEL k\r\nFLUSHDB\r\n");
+        String headers = " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret() + "\r\n";
+        return List.of(
+                new Port(cluster.peerPort(0), ByteString.copyFrom(FramedBytes.of(ofNoMember)), frames),
+                new Port(cluster.clientPort(0), ByteString.copyFrom(FramedBytes.of(hello.build())), frames),
+                new Port(cluster.redisPort(0), auth, commands),
+                new Port(cluster.clusterPort(0), auth, commands),
+                new Port(
+                        cluster.httpPort(0),
+                        ByteString.copyFromUtf8("GET /keys/k" + headers + "\r\n"),
+                        ByteString.copyFromUtf8("PUT /keys/k" + headers + "Content-Length: 1\r\n\r\nwDELETE /keys/k"
+                                + headers + "\r\n")));
+    }
+
+    private static byte[] clientHello(SSLContext context) throws SSLException {
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        int bytes = engine.wrap(ByteBuffer.allocate(0), record).bytesProduced();
+        return Arrays.copyOf(record.array(), bytes);
+    }
+
+    /** A record of any of the four types, with random contents. */
+    private byte[] spoiltRecord() {
+        byte[] body = choices.bytes(200);
+        return ByteBuffer.allocate(5 + body.length)
+                .put((byte) (20 + choices.below(4)))
+                .putShort((short) 0x0303)
+                .putShort((short) body.length)
+                .put(body)
+                .array();
+    }
+
+    private static Socket connect(Port port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number());
+        socket.setSoTimeout(MILLIS_MAX);
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    private static Socket secure(SSLContext context, Socket socket) throws IOException {
+        return context.getSocketFactory().createSocket(socket, "127.0.0.1", socket.getPort(), true);
+    }
+
+    /** The node must close the connection once the input has ended. */
+    private static void send(Socket socket, byte[] bytes) throws IOException {
+        try (socket) {
+            socket.getOutputStream().write(bytes);
+            socket.shutdownOutput();
+            socket.getInputStream().readAllBytes();
+        } catch (SocketException | SSLException e) {
+            assertThat(e.getCause() instanceof SocketTimeoutException)
+                    .as("the node may close first, but may not hang")
+                    .isFalse();
+        }
+    }
+
+    private static long openFiles() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getOpenFileDescriptorCount()
+                : 0;
+    }
+}
