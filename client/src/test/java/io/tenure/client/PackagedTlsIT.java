@@ -28,24 +28,37 @@ class PackagedTlsIT {
             cluster.tls = certificates.node().load().serverContext();
             cluster.token = Token.generate().secret();
             Files.writeString(directory.resolve("token"), cluster.token);
-            Path logging = Path.of(Logger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-            String classPath = String.join(File.pathSeparator, "target/client-" + TenureVersion.current() + ".jar", logging.toString(), "target/test-classes");
+            Path logging = Path.of(Logger.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            String classPath = String.join(
+                    File.pathSeparator,
+                    "target/client-" + TenureVersion.current() + ".jar",
+                    logging.toString(),
+                    "target/test-classes");
 
-            assertThat(java("-cp", classPath, ClientProcess.class.getName(), cluster.addresses(), "PT60S")).endsWith("done\n");
-            assertThat(java("-jar", "target/kv.jar", "get", "a", "--timeout", "60s", "--cluster", cluster.addresses())).endsWith("written\n");
+            assertThat(java("-cp", classPath, ClientProcess.class.getName(), cluster.addresses(), "PT60S"))
+                    .endsWith("done\n");
+            assertThat(java("-jar", "target/kv.jar", "get", "a", "--timeout", "60s", "--cluster", cluster.addresses()))
+                    .endsWith("written\n");
         }
     }
 
     private String java(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
+        List<String> command =
+                new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(arguments));
         Path output = directory.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectInput(Files.writeString(directory.resolve("input"), "written\n").toFile())
+                .redirectInput(Files.writeString(directory.resolve("input"), "written\n")
+                        .toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("TENURE_CA", directory.resolve("ca.pem").toString());
-        builder.environment().put("TENURE_TOKEN_FILE", directory.resolve("token").toString());
+        builder.environment()
+                .put("TENURE_TOKEN_FILE", directory.resolve("token").toString());
         Process process = builder.start();
         try {
             process.waitFor();
