@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.security.Identity;
 import io.tenure.transport.tls.NodeTls;
+import io.tenure.transport.tls.TlsBegun;
 import io.tenure.transport.tls.TlsEstablished;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -62,6 +63,7 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private State state = State.AWAITING_FIRST_BYTE;
     private Identity identity = Identity.NOBODY;
     private ScheduledFuture<?> deadline;
+    private long leftMillis;
     private long allowedBytes;
     private long heldBytes;
     private long countedBytes;
@@ -156,7 +158,9 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof TlsEstablished established) {
+        if (event instanceof TlsBegun) {
+            setDeadline(leftMillis);
+        } else if (event instanceof TlsEstablished established) {
             identify(established.name().map(Identity::of).orElse(Identity.NOBODY));
         } else if (event instanceof ChannelInputShutdownEvent) {
             HalfClosure.keepWritable(channel);
@@ -205,9 +209,10 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
 
     private void beginHandshake(ByteBuf bytes) {
         state = State.IN_HANDSHAKE;
-        if (deadline == null) {
-            setDeadline(STRANGER_MILLIS_MAX);
-        }
+        // The wait for a handshake thread is not held against the client, or a burst on a slow machine would shut out
+        // all of them.
+        leftMillis = deadline == null ? STRANGER_MILLIS_MAX : deadline.getDelay(TimeUnit.MILLISECONDS) + 1;
+        cancelDeadline();
         channel.pipeline()
                 .addFirst(port.tls().accept(channel, port.rules().kind() == PortRules.Kind.PEERS))
                 .fireChannelRead(bytes);

@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslHandler;
 import io.tenure.protocol.Channels;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.Transport;
@@ -16,6 +17,9 @@ import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.transport.Await;
+import io.tenure.transport.EchoPort;
+import io.tenure.transport.PortRules;
 import io.tenure.transport.RawConnection;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -31,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -54,12 +59,19 @@ final class SecuredPortsTest {
     private static SecuredCluster cluster;
     private static SSLContext root;
     private static long silentSinceNanos;
+    private static EchoPort overloaded;
+    private static FutureTask<String> waitingClient;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
+    static void start(@TempDir Path folder) throws Exception {
         cluster = new SecuredCluster(folder, 3);
         root = SecuredCluster.sslContext(cluster.root());
         // Their ten seconds pass while the other tests run.
+        overloaded = new EchoPort(folder.resolve("echo"), false, PortRules.Kind.CLIENTS, 1, Long.MAX_VALUE);
+        SSLSocket waiting = overloaded.connect(overloaded.certificates.root());
+        waiting.setSoTimeout(0);
+        waitingClient = new FutureTask<>(() -> EchoPort.greet(waiting));
+        new Thread(waitingClient).start();
         silentSinceNanos = System.nanoTime();
         SSLContext anonymous = SecuredCluster.sslContext(cluster.certificates().anonymous());
         for (int port : List.of(
@@ -80,6 +92,7 @@ final class SecuredPortsTest {
         for (Socket socket : SILENT) {
             socket.close();
         }
+        overloaded.close();
         cluster.close();
     }
 
@@ -191,6 +204,7 @@ final class SecuredPortsTest {
 
     @SuppressWarnings("FutureReturnValueIgnored") // A failure closes the connection.
     private static void ping(Channel channel, BlockingQueue<String> results) {
+        channel.pipeline().get(SslHandler.class).setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext ctx) {
@@ -211,13 +225,25 @@ final class SecuredPortsTest {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void everyPortClosesConnectionsThatDoNotAuthenticate() throws IOException {
         for (Socket socket : SILENT) {
             socket.setSoTimeout(30_000);
             socket.getInputStream().readAllBytes();
             assertThat(Duration.ofNanos(System.nanoTime() - silentSinceNanos)).isGreaterThan(Duration.ofSeconds(10));
         }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void theWaitForAHandshakeThreadIsNotHeldAgainstAClient() throws Exception {
+        Await.until(
+                "its ten seconds are over",
+                () -> System.nanoTime() - silentSinceNanos > TimeUnit.MILLISECONDS.toNanos(10_500));
+
+        overloaded.runHandshakes();
+
+        assertThat(waitingClient.get()).isEqualTo("root");
     }
 
     private static String exchange(int port, String request) throws IOException {

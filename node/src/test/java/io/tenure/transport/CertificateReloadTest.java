@@ -2,14 +2,18 @@ package io.tenure.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.Channel;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
 import io.tenure.transport.tls.NodeKeys;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -58,11 +62,14 @@ final class CertificateReloadTest {
     }
 
     @Test
-    void aNewCertificateReconnectsNodesButNoClients() throws Exception {
+    void aNewCertificateReconnectsNodesInTurnButNoClients() throws Exception {
         SSLSocket client = port.connect(port.certificates.root());
-        SSLSocket node = port.connect(port.files);
+        List<SSLSocket> nodes = List.of(port.connect(port.files), port.connect(port.files), port.connect(port.files));
         EchoPort.greet(client);
-        EchoPort.greet(node);
+        for (SSLSocket node : nodes) {
+            EchoPort.greet(node);
+        }
+        long beforeNanos = System.nanoTime();
         Instant expiry = Instant.parse("2099-01-01T00:00:00Z");
 
         use(port.certificates.issue(
@@ -70,7 +77,10 @@ final class CertificateReloadTest {
                 "urn:tenure:test:node",
                 next -> TestCertificates.forLoopback(next).notAfter(expiry)));
 
-        EchoPort.awaitClosed(node);
+        for (SSLSocket node : nodes) {
+            EchoPort.awaitClosed(node);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - beforeNanos)).isGreaterThan(Duration.ofSeconds(1));
         assertThat(port.tls.keys().certificateExpiry()).isEqualTo(expiry);
         assertThat(EchoPort.echoes(client)).isTrue();
         assertThat(port.connect(port.certificates.anonymous())
@@ -108,6 +118,30 @@ final class CertificateReloadTest {
         EchoPort.awaitClosed(resumed);
         assertThat(EchoPort.echoes(kept)).isTrue();
         log.await("after the CA file changed: its certificate is not signed by a CA that this node trusts");
+    }
+
+    @Test
+    void aDialedConnectionIsClosedWhenItsCaIsRemoved() throws Exception {
+        TestCertificates other = new TestCertificates(folder.resolve("other"), EchoPort.REALM);
+        String ownCa = Files.readString(port.files.ca());
+        reload(() -> replace(port.files.ca(), ownCa + Files.readString(other.ca())));
+        try (ServerSocket server = SecuredCluster.sslContext(other.node())
+                .getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Channel dialed = port.network
+                    .channels()
+                    .connect(server.getLocalSocketAddress(), 20_000, channel -> {})
+                    .channel();
+            try (SSLSocket accepted = (SSLSocket) server.accept()) {
+                accepted.startHandshake();
+                assertThat(dialed.isOpen()).isTrue();
+
+                reload(() -> replace(port.files.ca(), ownCa));
+
+                Await.until("the connection is closed", () -> !dialed.isOpen());
+                log.await("after the CA file changed");
+            }
+        }
     }
 
     @Test

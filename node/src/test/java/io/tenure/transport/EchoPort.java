@@ -40,10 +40,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /** A port with TLS that sends its identity for a connection as a line, and then echoes it. The byte '!' stands for a valid token. */
-final class EchoPort implements AutoCloseable {
+public final class EchoPort implements AutoCloseable {
     static final String REALM = "test";
 
-    final TestCertificates certificates;
+    public final TestCertificates certificates;
     final TlsFiles files;
     final NodeTls tls;
     final Network network;
@@ -59,7 +59,7 @@ final class EchoPort implements AutoCloseable {
     private final Listener listener;
 
     /** No handshake makes progress before {@link #runHandshakes}. */
-    EchoPort(Path folder, boolean acceptsPlaintext, PortRules.Kind kind, int connectionsMax, long memoryBytesMax)
+    public EchoPort(Path folder, boolean acceptsPlaintext, PortRules.Kind kind, int connectionsMax, long memoryBytesMax)
             throws IOException, TlsFileException {
         certificates = new TestCertificates(folder, REALM);
         files = certificates.node();
@@ -87,7 +87,7 @@ final class EchoPort implements AutoCloseable {
         return new EchoPort(folder, false, PortRules.Kind.CLIENTS, 100, Long.MAX_VALUE).runHandshakes();
     }
 
-    EchoPort runHandshakes() {
+    public EchoPort runHandshakes() {
         workers.execute(tls::servePeerHandshakes);
         workers.execute(tls::serveClientHandshakes);
         return this;
@@ -104,7 +104,7 @@ final class EchoPort implements AutoCloseable {
         return socket;
     }
 
-    SSLSocket connect(TlsFiles client) throws IOException {
+    public SSLSocket connect(TlsFiles client) throws IOException {
         return connect(SecuredCluster.sslContext(client));
     }
 
@@ -115,7 +115,7 @@ final class EchoPort implements AutoCloseable {
     }
 
     /** Sends a line, and returns the line of the identity. */
-    static String greet(Socket socket) throws IOException {
+    public static String greet(Socket socket) throws IOException {
         socket.getOutputStream().write('\n');
         String identity = readLine(socket);
         assertThat(readLine(socket)).isEmpty();

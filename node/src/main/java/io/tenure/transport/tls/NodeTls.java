@@ -30,9 +30,14 @@ public final class NodeTls {
     private static final int ENGINE_BYTES = 12 << 10;
 
     /** The JVM uses the CPU's AES instructions only in code that its second compiler has compiled, which takes so many calls. */
-    private static final int WARMUP_RECORDS = 8_000;
+    private static final int WARMUP_RECORDS = 12_000;
 
     private static final int WARMUP_RECORD_BYTES = 80;
+
+    /** Code that was compiled for small records alone is thrown away at the first large one. */
+    private static final int WARMUP_LARGE_EVERY = 128;
+
+    private static final int WARMUP_LARGE_BYTES = 17 << 10;
 
     /** What a node does in its stage of the move to TLS. */
     public record Rules(boolean acceptsPlaintext, boolean dialsTls) {}
@@ -90,7 +95,8 @@ public final class NodeTls {
                 new MemoryConnection(keys, source.hosts().get(0))) {
             connection.send(2 * TlsRecords.SLICE_BYTES);
             for (int i = 0; i < WARMUP_RECORDS; i++) {
-                connection.send(WARMUP_RECORD_BYTES + i % WARMUP_RECORD_BYTES);
+                connection.send((i % WARMUP_LARGE_EVERY == 0 ? WARMUP_LARGE_BYTES : WARMUP_RECORD_BYTES)
+                        + i % WARMUP_RECORD_BYTES);
             }
         } catch (SSLException e) {
             LOGGER.warn("the warm-up of TLS failed, so this node may be slow at first: {}", e.getMessage());
@@ -123,7 +129,7 @@ public final class NodeTls {
         channel.pipeline().addLast(new TlsHandshake(steps, peerSteps.of(channel), true));
     }
 
-    /** Returns the handler for the front of an accepted connection. It fires {@link TlsEstablished}, or an {@link SSLException}. */
+    /** Returns the handler for the front of an accepted connection. It fires {@link TlsBegun}, and then {@link TlsEstablished} or an {@link SSLException}. */
     public ChannelHandler accept(Channel channel, boolean isPeerPort) {
         HandshakeSteps steps = new HandshakeSteps(() -> keys.newServerEngine(), chain -> track(channel, chain, false));
         return new TlsHandshake(steps, (isPeerPort ? peerSteps : clientSteps).of(channel), false);

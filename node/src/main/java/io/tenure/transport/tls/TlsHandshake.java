@@ -33,6 +33,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private Future<?> timeout;
     private int stepBytes;
     private boolean isStepRunning;
+    private boolean hasBegun;
     private boolean hasInputEnded;
     private boolean hasFailed;
 
@@ -124,6 +125,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         isStepRunning = false;
         if (hasFailed || !ctx.channel().isActive()) {
             return;
+        }
+        if (!isDialing && !hasBegun) {
+            hasBegun = true;
+            ctx.fireUserEventTriggered(TlsBegun.INSTANCE);
         }
         if (result.output().isReadable()) {
             ctx.writeAndFlush(result.output()).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -180,6 +180,28 @@ final class SecuritySettingsTest {
         }
     }
 
+    @Test
+    void recoverAsksTheOldClusterOverTls() throws IOException {
+        try (SecuredCluster old = new SecuredCluster(folder.resolve("old"), 2, "", "profile: lan")) {
+            old.stop(1);
+            String settings = settings(
+                    "recovered",
+                    "security: {" + FILES.replace("certs/", "old/certs/") + ", realm: " + SecuredCluster.REALM + "}");
+
+            assertThat(tenure(
+                            "recover",
+                            "--conf",
+                            settings,
+                            "--from",
+                            old.directory(1).toString(),
+                            "--cluster",
+                            old.addresses()))
+                    .isEqualTo(1);
+
+            assertThat(printed).contains("needs no recovery");
+        }
+    }
+
     private String mode(String clusterId) throws IOException {
         return PosixFilePermissions.toString(
                 Files.getPosixFilePermissions(folder.resolve(clusterId).resolve("logs_node_0")));
