@@ -20,6 +20,7 @@ import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Recovered;
+import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.members.MemberRequests;
@@ -36,10 +37,12 @@ import io.tenure.stage.Wakeup;
 import io.tenure.storage.entry.LineEncoder;
 import io.tenure.storage.wal.RecoveredState;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * One member of one Raft group: its stages and the queues between them. It starts no thread and opens no port. A process or the
@@ -68,7 +71,9 @@ public final class Replica {
         Inbox<Response> responses = new Inbox<>(RaftQueues.RESPONSES_MAX, wakeups.gateway, wakeups.raft);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, wakeups.applier, wakeups.raft);
         storage = new ReplicaStorage(settings, dependencies, wakeups, published, events, batches, responses);
-        access = new Access(new AppliedUsers(() -> storage.store.cluster().users()), Audit.NONE);
+        access = new Access(
+                new AppliedUsers(() -> storage.store.cluster().users()),
+                storage.audit.map(Audit.class::cast).orElse(Audit.NONE));
         RecoveredState recovery = storage.journal.recovery();
         identity = new NodeIdentity(
                 settings.clusterId(),
@@ -273,12 +278,22 @@ public final class Replica {
         return new Part(storage.backups, wakeups.backup);
     }
 
+    /** Empty without the {@code security} setting. */
+    public Optional<Part> auditStage() {
+        return storage.audit.map(audit -> new Part(audit, wakeups.audit));
+    }
+
+    /** The requests and logins that were refused since the start. Any thread. */
+    public long refusals() {
+        return storage.audit.map(AuditLog::refusals).orElse(0L);
+    }
+
     public Part dumpStage() {
         return new Part(storage.dump, wakeups.dump);
     }
 
     public List<Part> stages() {
-        return List.of(
+        Stream<Part> always = Stream.of(
                 logStage(),
                 snapshotStage(),
                 scrubStage(),
@@ -287,5 +302,6 @@ public final class Replica {
                 applierStage(),
                 gatewayStage(),
                 raftStage());
+        return Stream.concat(always, auditStage().stream()).toList();
     }
 }

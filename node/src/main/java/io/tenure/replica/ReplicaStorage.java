@@ -21,6 +21,8 @@ import io.tenure.model.WrittenSnapshot;
 import io.tenure.raft.Entry;
 import io.tenure.raft.Input;
 import io.tenure.replica.backup.BackupStage;
+import io.tenure.replica.dump.AuditLog;
+import io.tenure.replica.dump.DumpStatements;
 import io.tenure.replica.dump.DumpWriter;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
@@ -34,7 +36,9 @@ import io.tenure.storage.wal.LogAgent;
 import io.tenure.storage.wal.RecoveredState;
 import io.tenure.storage.wal.Scrub;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -79,6 +83,9 @@ final class ReplicaStorage {
     final SnapshotSchedule schedule;
     final DumpWriter dump;
 
+    /** Empty without the {@code security} setting. */
+    final Optional<AuditLog> audit;
+
     /** Only the applier's thread uses it. */
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
@@ -108,6 +115,7 @@ final class ReplicaStorage {
         formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
         store = new StateMachine(memory);
         dump = newDump();
+        audit = settings.security().map(security -> newAudit());
         history = new HistoryFeed(
                 Math.min(HISTORY_BYTES_MAX, limits.logWindowBytesMax() / 4), wakeups.gateway, wakeups.log);
         Inbox<SnapshotTask> snapshotTasks = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.snapshot);
@@ -172,17 +180,31 @@ final class ReplicaStorage {
         return Math.max(0, snapshotBytes - snapshots.writtenBytes()) + snapshotBytes / DELETIONS_SHARE;
     }
 
-    private DumpWriter newDump() {
-        Disk withoutReserve = new ForwardingDisk(dependencies.disk()) {
+    /** The disk for files that nothing is recovered from. They must not take the space that compaction needs. */
+    private Disk withoutReserve() {
+        return new ForwardingDisk(dependencies.disk()) {
             @Override
             public long usableBytes(String folder) throws IOException {
                 return Math.max(0, super.usableBytes(folder) - compactionReserveBytes());
             }
         };
-        return new DumpWriter(
-                withoutReserve,
+    }
+
+    private AuditLog newAudit() {
+        return new AuditLog(
+                withoutReserve(),
                 settings.nodeFolder(),
-                settings.nodeId(),
+                settings.limits().diskReserveBytes(),
+                dependencies.clock(),
+                InstantSource.system(),
+                wakeups.audit);
+    }
+
+    private DumpWriter newDump() {
+        return new DumpWriter(
+                withoutReserve(),
+                settings.nodeFolder(),
+                new DumpStatements(settings.nodeId(), settings.dumpsValues()),
                 settings.dump(),
                 settings.limits().diskReserveBytes(),
                 dependencies.clock(),

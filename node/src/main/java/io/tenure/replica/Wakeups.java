@@ -9,6 +9,7 @@ final class Wakeups {
     final Wakeup applier = new Wakeup();
     final Wakeup gateway = new Wakeup();
     final Wakeup dump = new Wakeup();
+    final Wakeup audit = new Wakeup();
     final Wakeup snapshot = new Wakeup();
     final Wakeup scrub = new Wakeup();
     final Wakeup backup = new Wakeup();

@@ -121,6 +121,7 @@ final class ReplicaHost implements AutoCloseable {
 
     private void startStages() {
         unstarted = List.of();
+        replica.auditStage().ifPresent(runners::startThread);
         List.of(
                         replica.dumpStage(),
                         replica.logStage(),

@@ -24,6 +24,7 @@ import io.tenure.raft.PeerMessage;
 import io.tenure.raft.Role;
 import io.tenure.server.warmup.MemoryDisk;
 import io.tenure.stage.Stage;
+import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.client.MemoryClient;
 import io.tenure.transport.peer.MalformedFrameException;
@@ -49,6 +50,7 @@ final class ClusterInMemory {
     private long now;
     private long requests;
     private int turns;
+    private long usableBytes = 1L << 40;
     private Filter filter = (from, to, message) -> true;
 
     /** Decides which messages arrive. */
@@ -73,7 +75,12 @@ final class ClusterInMemory {
             node = new Replica(
                     settings,
                     new Dependencies(
-                            disks.computeIfAbsent(id, each -> new MemoryDisk()),
+                            new ForwardingDisk(disks.computeIfAbsent(id, each -> new MemoryDisk())) {
+                                @Override
+                                public long usableBytes(String folder) {
+                                    return usableBytes;
+                                }
+                            },
                             () -> now,
                             random.split(),
                             this::connect));
@@ -166,6 +173,11 @@ final class ClusterInMemory {
 
     void filter(Filter next) {
         filter = next;
+    }
+
+    /** All disks report so much free space from now on. */
+    void setUsableBytes(long bytes) {
+        usableBytes = bytes;
     }
 
     void passMillis(long millis) {

@@ -164,6 +164,23 @@ final class RevocationTest {
     }
 
     @Test
+    void fullDisksBlockNoRevocation() {
+        SessionOpened session = open(Identity.ROOT);
+        cluster.setUsableBytes(settings(0).limits().diskReserveBytes() - 1);
+        long number = 1;
+        while (ask(leader, Identity.ROOT, set(session, number, "x")).getOutcome() != Outcome.DISK_FULL) {
+            assertThat(++number).isLessThan(100);
+            cluster.passMillis(100);
+        }
+        cluster.passMillis(1000);
+
+        change(REMOVE_WRITER);
+        cluster.settle();
+        assertThat(ask(follower, identityOf(WRITER), get(ReadMode.SESSION)).getOutcome())
+                .isEqualTo(Outcome.DENIED);
+    }
+
+    @Test
     void anotherUserCanNeitherSpendNorAskARequestId() {
         put(OTHER.toBuilder().addWritePrefixes(KEY).build());
         SessionOpened session = open(identityOf(WRITER));

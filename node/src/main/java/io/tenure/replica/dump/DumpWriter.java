@@ -93,11 +93,17 @@ public final class DumpWriter implements NodeListener, Stage {
      * @param wakeup wakes this stage
      */
     public DumpWriter(
-            Disk disk, String folder, int nodeId, Settings.Dump dump, long reserveBytes, Clock clock, Wakeable wakeup) {
+            Disk disk,
+            String folder,
+            DumpStatements statements,
+            Settings.Dump dump,
+            long reserveBytes,
+            Clock clock,
+            Wakeable wakeup) {
         this.enabled = dump.enabled();
         this.clock = clock;
         this.wakeup = wakeup;
-        this.statements = new DumpStatements(nodeId, true);
+        this.statements = statements;
         this.budget = new DumpBudget(dump.dumpLinesPerSecond(), clock.nanoTime());
         int capacity = enabled ? RING_BYTES : 1024;
         this.ring = new ManyToOneRingBuffer(

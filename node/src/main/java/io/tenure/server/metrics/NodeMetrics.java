@@ -91,6 +91,10 @@ public final class NodeMetrics {
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
+            text.counter(
+                    "tenure_refused_requests",
+                    "Requests and logins that were refused for a lack of credentials or rights.",
+                    replica.refusals());
             addReads(text, replica.gateway().meter());
             addWrites(text, replica.gateway().recorder(), voters);
         }

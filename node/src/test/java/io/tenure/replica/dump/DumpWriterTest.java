@@ -287,7 +287,7 @@ final class DumpWriterTest {
         DumpWriter writer = new DumpWriter(
                 disk,
                 folder.toString(),
-                0,
+                new DumpStatements(0, true),
                 new Settings.Dump(true, 2000, 1 << 20, 2),
                 10_000,
                 () -> now,
@@ -339,7 +339,7 @@ final class DumpWriterTest {
         DumpWriter writer = new DumpWriter(
                 disk,
                 folder.toString(),
-                0,
+                new DumpStatements(0, true),
                 new Settings.Dump(true, 1_000_000, 1 << 30, 2),
                 0,
                 System::nanoTime,
@@ -378,7 +378,8 @@ final class DumpWriterTest {
     }
 
     private DumpWriter writer(Settings.Dump dump) {
-        return new DumpWriter(disk, folder.toString(), 0, dump, 0, () -> now, rings::incrementAndGet);
+        return new DumpWriter(
+                disk, folder.toString(), new DumpStatements(0, true), dump, 0, () -> now, rings::incrementAndGet);
     }
 
     /** Gives turns when they are due, as long as one is. */
