@@ -63,7 +63,7 @@ final class SecuredUsersTest {
     }
 
     @Test
-    void aRevocationClosesTheUsersConnectionAtAFollower() throws IOException {
+    void aRevocationClosesTheUsersConnectionAtAFollower() throws Exception {
         try (SecuredCluster cluster = new SecuredCluster(folder, 3, "", "profile: lan");
                 TenureClient root = connectAsRoot(cluster)) {
             root.users().add("alice", APP, token);

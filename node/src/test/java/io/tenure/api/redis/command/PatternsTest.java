@@ -78,14 +78,14 @@ final class PatternsTest {
     @Test
     void aLongScanPushesOutNoCursorThatWaits() {
         Cursors cursors = new Cursors();
-        long slow = cursors.add(ByteString.copyFromUtf8("slow"));
-        long first = cursors.add(ByteString.EMPTY);
-        cursors.use(first);
+        long slow = cursors.add("alice", ByteString.copyFromUtf8("slow"));
+        long first = cursors.add("alice", ByteString.EMPTY);
+        cursors.use("alice", first);
         for (int page = 0; page < 100_000; page++) {
-            cursors.use(cursors.add(ByteString.EMPTY));
+            cursors.use("alice", cursors.add("alice", ByteString.EMPTY));
         }
-        assertThat(cursors.use(first)).isNull();
-        assertThat(cursors.use(slow).toStringUtf8()).isEqualTo("slow");
-        assertThat(cursors.use(slow)).as("asked again").isNotNull();
+        assertThat(cursors.use("alice", first)).isNull();
+        assertThat(cursors.use("alice", slow).toStringUtf8()).isEqualTo("slow");
+        assertThat(cursors.use("alice", slow)).as("asked again").isNotNull();
     }
 }
