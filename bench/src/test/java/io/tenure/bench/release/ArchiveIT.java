@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -154,12 +155,17 @@ final class ArchiveIT {
     }
 
     @Test
-    void aRestartThatFailsIsReported() throws Exception {
-        Process demo = startDemoOnFreePorts();
+    void aSecuredDemoRestartsANodeOrReportsWhyNot() throws Exception {
+        Process demo = startDemoOnFreePorts("--secure");
         try {
             Path output = scratch.resolve("demo.out");
             Await.await(
                     PATIENCE, () -> read(output).contains("The cluster is ready") ? true : null, () -> read(output));
+            String printed = read(output)
+                    .lines()
+                    .filter(line -> line.startsWith("  . ") || line.endsWith(" set greeting hello"))
+                    .collect(Collectors.joining("\n"));
+            assertThat(run("cd /\n" + printed)).isEqualTo(new Shell(0, "OK\n"));
             Matcher row = Pattern.compile("(?m)^0 +(\\d+) +\\S+ +\\S+:(\\d+) ").matcher(read(output));
             assertThat(row.find()).as(read(output)).isTrue();
             ProcessHandle.of(Long.parseLong(row.group(1))).orElseThrow().destroyForcibly();
@@ -171,10 +177,20 @@ final class ArchiveIT {
                 assertThat(restart.exitCode()).isOne();
                 assertThat(restart.output()).contains("node 0 did not start", ":" + redisPort.getLocalPort());
             }
+            assertThat(run("tenure demo --restart 0").output()).startsWith("Node 0 is running again");
         } finally {
             demo.descendants().forEach(ProcessHandle::destroyForcibly);
             demo.destroyForcibly().waitFor();
         }
+        theDirectoryStaysSecuredWithoutTheOption();
+    }
+
+    private void theDirectoryStaysSecuredWithoutTheOption() throws Exception {
+        Files.delete(scratch.resolve("tenure-demo/node_2.pid"));
+        Process demo = startDemoOnFreePorts();
+        demo.descendants().forEach(ProcessHandle::destroyForcibly);
+        demo.destroyForcibly().waitFor();
+        assertThat(scratch.resolve("tenure-demo/node0.yaml")).content().contains("\nsecurity: {");
     }
 
     private static String read(Path file) {
@@ -186,13 +202,14 @@ final class ArchiveIT {
     }
 
     /** Returns once all nodes have been launched. A demo that finds one of its ports in use exits, and another range is tried. */
-    private Process startDemoOnFreePorts() throws Exception {
+    private Process startDemoOnFreePorts(String... options) throws Exception {
         for (int base = 29_000; base < 32_000; base += 300) {
             ProcessBuilder builder = new ProcessBuilder(
                             shared.resolve("bin/tenure").toString(), "demo", "--base-port", Integer.toString(base))
                     .directory(scratch.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(scratch.resolve("demo.out").toFile());
+            builder.command().addAll(List.of(options));
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
             builder.environment().put("TENURE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
             Process demo = builder.start();

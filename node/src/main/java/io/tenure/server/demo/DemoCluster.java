@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /** The node processes of a demo. One thread starts and supervises them, and any thread may call {@link #stop}. */
 final class DemoCluster {
@@ -32,14 +35,22 @@ final class DemoCluster {
     private final List<String> nodeCommand;
     private final DemoDirectory directory;
     private final DemoPorts ports;
+    private final Optional<SSLSocketFactory> rootSockets;
     private final PrintWriter out;
     private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
 
-    DemoCluster(List<String> nodeCommand, DemoDirectory directory, DemoPorts ports, PrintWriter out) {
+    /** {@code rootSockets} is empty unless the demo is secured. */
+    DemoCluster(
+            List<String> nodeCommand,
+            DemoDirectory directory,
+            DemoPorts ports,
+            Optional<SSLSocketFactory> rootSockets,
+            PrintWriter out) {
         this.nodeCommand = List.copyOf(nodeCommand);
         this.directory = directory;
         this.ports = ports;
+        this.rootSockets = rootSockets;
         this.out = out;
     }
 
@@ -129,11 +140,12 @@ final class DemoCluster {
     }
 
     private boolean responds(int node, String path) {
+        String scheme = rootSockets.isPresent() ? "https://" : "http://";
         try {
-            HttpURLConnection connection =
-                    (HttpURLConnection) URI.create("http://" + ports.address(Use.HTTP, node) + path)
-                            .toURL()
-                            .openConnection(Proxy.NO_PROXY);
+            HttpURLConnection connection = (HttpURLConnection) URI.create(scheme + ports.address(Use.HTTP, node) + path)
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            rootSockets.ifPresent(sockets -> ((HttpsURLConnection) connection).setSSLSocketFactory(sockets));
             connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
             connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
             try {

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,6 +57,13 @@ public final class DemoCommand implements Callable<Integer> {
                     "Node N uses port P+200+N for clients, P+100+N for peers, P+260+N for Redis, P+270+N for Redis"
                             + " Cluster and P+280+N for HTTP (default: ${DEFAULT-VALUE}).")
     private int basePort = DemoPorts.BASE_DEFAULT;
+
+    @Option(
+            names = "--secure",
+            description =
+                    "Use TLS and authentication on all ports. This creates certificates in DIR/certs, and DIR/env.sh,"
+                            + " which you source to connect as root. DIR stays secured from then on, even without this option.")
+    private boolean isSecureRequested;
 
     @Option(
             names = "--restart",
@@ -105,13 +114,17 @@ public final class DemoCommand implements Callable<Integer> {
         }
         FileChannel lock = directory.createAndLock();
         try (lock) {
-            directory.writeSettings(ports);
-            DemoCluster cluster = new DemoCluster(nodeCommand(), directory, ports, out());
+            directory.checkSettings();
+            DemoSecurity security = new DemoSecurity(directory);
+            boolean isSecured = isSecureRequested || security.wasSecured();
+            Optional<SSLSocketFactory> rootSockets = isSecured ? Optional.of(security.prepare()) : Optional.empty();
+            directory.writeSettings(ports, isSecured);
+            DemoCluster cluster = new DemoCluster(nodeCommand(), directory, ports, rootSockets, out());
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(cluster, directory), "tenure-stop"));
             try {
                 out().println("Starting three nodes. The data directory is " + directory.absoluteName());
                 if (cluster.start()) {
-                    printCluster(cluster, ports, directory);
+                    printCluster(cluster, ports, directory, isSecured);
                     cluster.supervise(node -> out().println("To restart it, run: " + restartCommand(node, directory)));
                 }
             } finally {
@@ -145,7 +158,7 @@ public final class DemoCommand implements Callable<Integer> {
         return command;
     }
 
-    private void printCluster(DemoCluster cluster, DemoPorts ports, DemoDirectory directory) {
+    private void printCluster(DemoCluster cluster, DemoPorts ports, DemoDirectory directory, boolean isSecured) {
         PrintWriter out = out();
         out.printf("%n" + ROW, "NODE", "PID", "CLIENT", "REDIS", "HTTP");
         for (int node = 0; node < DemoPorts.NODES; node++) {
@@ -160,10 +173,20 @@ public final class DemoCommand implements Callable<Integer> {
         String launcher = System.getProperty(LAUNCHER_PROPERTY, "");
         String kv = quoted(launcher.substring(0, launcher.lastIndexOf('/') + 1) + "kv")
                 + (basePort == DemoPorts.BASE_DEFAULT ? "" : " --cluster " + ports.cluster());
-        out.println("\nTry these commands in another terminal:");
+        String redisCli = "redis-cli";
+        String curl = "curl ";
+        if (isSecured) {
+            redisCli += " --tls " + DemoSecurity.CLIENT_OPTIONS;
+            curl += DemoSecurity.CLIENT_OPTIONS + " https://";
+            out.println(
+                    "\nThe cluster is secured. Try these commands in another terminal; the first sets the credentials of root:");
+            out.println("  . " + quoted(new DemoSecurity(directory).envFileName()));
+        } else {
+            out.println("\nTry these commands in another terminal:");
+        }
         out.println("  " + kv + " set greeting hello");
-        out.println("  redis-cli -p " + ports.port(Use.REDIS, 0) + " get greeting");
-        out.println("  curl " + ports.address(Use.HTTP, 0) + "/keys/greeting");
+        out.println("  " + redisCli + " -p " + ports.port(Use.REDIS, 0) + " get greeting");
+        out.println("  " + curl + ports.address(Use.HTTP, 0) + "/keys/greeting");
         out.println("\nTo see a failover, kill a node by its PID. To restart node 0, for example, run:");
         out.println("  " + restartCommand(0, directory));
         out.println("\nThe cluster is ready. Press Ctrl-C to stop it.");
@@ -175,13 +198,18 @@ public final class DemoCommand implements Callable<Integer> {
                 + " demo --restart " + node + " --data " + quoted(directory.absoluteName());
     }
 
-    private static String quoted(String word) {
+    /** Quotes a word for a shell. */
+    static String quoted(String word) {
         return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** The running demo starts the node, so that it also stops the node at its end. It deletes the request when it is done. */
     private void requestRestart(DemoDirectory directory, int node) throws DemoException, IOException {
         checkRunning(directory);
+        if (isSecureRequested && !new DemoSecurity(directory).wasSecured()) {
+            throw new DemoException("--restart cannot secure a running demo. Stop it with Ctrl-C, and start it with"
+                    + " --secure; it keeps its data.");
+        }
         Files.writeString(directory.restartRequest(node), "");
         long deadline =
                 System.nanoTime() + DemoCluster.START_TIME_MAX.multipliedBy(2).toNanos();

@@ -14,6 +14,8 @@ import java.util.List;
 
 /** The files of a demo. A running demo locks the directory, and another process asks it for a restart by creating a file. */
 final class DemoDirectory {
+    static final String CLUSTER_ID = "demo";
+
     private static final String HEADER = "# Written by tenure demo, which overwrites this file at each start.\n";
     private static final int SETTINGS_BYTES_MAX = 256 << 10;
     private static final int TAIL_BYTES = 8 << 10;
@@ -84,14 +86,19 @@ final class DemoDirectory {
         return path.resolve("node_" + node + ".restart");
     }
 
-    /** Writes the settings of all nodes, unless that would overwrite a file that the demo did not write. */
-    void writeSettings(DemoPorts ports) throws DemoException, IOException {
-        StringBuilder members = new StringBuilder();
+    /** Refuses a directory with settings that the demo did not write. */
+    void checkSettings() throws DemoException, IOException {
         for (int node = 0; node < DemoPorts.NODES; node++) {
-            if (Files.exists(settings(node)) && !isWrittenByDemo(settings(node))) {
+            if (Files.exists(settings(node)) && !textOf(settings(node)).startsWith(HEADER)) {
                 throw new DemoException(settings(node) + " belongs to another cluster, and the demo would overwrite it."
                         + " Choose another directory with --data.");
             }
+        }
+    }
+
+    void writeSettings(DemoPorts ports, boolean isSecured) throws IOException {
+        StringBuilder members = new StringBuilder();
+        for (int node = 0; node < DemoPorts.NODES; node++) {
             members.append("  - {id: " + node + ", peer: \"" + ports.address(Use.PEER, node) + "\", client: \""
                     + ports.address(Use.CLIENT, node) + "\"}\n");
         }
@@ -99,17 +106,20 @@ final class DemoDirectory {
         for (int node = 0; node < DemoPorts.NODES; node++) {
             Files.writeString(
                     settings(node),
-                    HEADER + "nodeId: " + node + "\nclusterId: demo\nmembers:\n" + members
+                    HEADER + "nodeId: " + node + "\nclusterId: " + CLUSTER_ID + "\nmembers:\n" + members
                             + "dataDir: \"" + dataDir + "\"\nprofile: lan\n"
                             + "redis: {port: " + ports.port(Use.REDIS, node)
                             + ", clusterPort: " + ports.port(Use.REDIS_CLUSTER, node) + "}\n"
-                            + "http: {port: " + ports.port(Use.HTTP, node) + "}\n");
+                            + "http: {port: " + ports.port(Use.HTTP, node) + "}\n"
+                            + (isSecured ? DemoSecurity.SETTINGS : ""));
         }
     }
 
-    private static boolean isWrittenByDemo(Path file) throws IOException {
+    /** Returns an empty string unless the path is a regular file. */
+    static String textOf(Path file) throws IOException {
         return Files.isRegularFile(file)
-                && new String(InputFile.read(file, SETTINGS_BYTES_MAX), StandardCharsets.UTF_8).startsWith(HEADER);
+                ? new String(InputFile.read(file, SETTINGS_BYTES_MAX), StandardCharsets.UTF_8)
+                : "";
     }
 
     /** Returns the end of a node's output, with a heading, for an error message. */
