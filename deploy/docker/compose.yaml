@@ -2,6 +2,7 @@
 #   docker compose -f deploy/docker/compose.yaml up --build --wait
 #   docker compose -f deploy/docker/compose.yaml exec node0 kv --cluster node0:7200,node1:7200,node2:7200 status
 # No port is published, because traffic is not encrypted. Clients join the network `tenure`, and so does Prometheus, to scrape port 7280.
+# secure/compose.yaml runs the same cluster with TLS and authentication.
 
 services:
   node0:

@@ -6,16 +6,22 @@ import com.sun.net.httpserver.HttpServer;
 import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import io.tenure.config.Settings;
+import io.tenure.server.NodeSecurity;
+import io.tenure.server.certs.CertificateDirectory;
+import io.tenure.server.certs.CertsRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -56,6 +62,68 @@ final class ContainersTest {
                     .containsExactly("node0 node0", "node1 node1", "node2 node2");
         }
         assertThat(group(compose.get("volumes"))).containsOnlyKeys("data0", "data1", "data2");
+    }
+
+    /** Runs the script of the service {@code certs} on directories that stand for its volumes, and then checks each node's mounts. */
+    @Test
+    void eachSecuredContainerGetsOnlyItsOwnKey(@TempDir Path scratch) throws Exception {
+        Path secure = FOLDER.resolve("secure");
+        Map<String, Object> compose = group(new Load(LoadSettings.builder().build())
+                .loadFromString(Files.readString(secure.resolve("compose.yaml"))));
+        Map<String, Object> services = group(compose.get("services"));
+        Map<String, Object> certs = group(services.get("certs"));
+        assertThat(secure.resolve(group(certs.get("build")).get("context").toString())
+                        .normalize())
+                .isEqualTo(Readme.ROOT);
+        assertThat(group(group(compose.get("x-node")).get("depends_on")))
+                .containsEntry("certs", Map.of("condition", "service_completed_successfully"));
+        Map<String, Path> volumes = new HashMap<>();
+        for (Map.Entry<String, String> mount : mounts(certs).entrySet()) {
+            if (mount.getKey().startsWith(certs.get("working_dir") + "/")) {
+                volumes.put(mount.getValue(), Files.createDirectories(Path.of(scratch + mount.getKey())));
+            }
+        }
+        assertThat(group(compose.get("volumes")).keySet()).containsAll(volumes.keySet());
+        new CertificateDirectory(volumes.get("ca"))
+                .update(CertsRequest.forNodes("docker", List.of("node0", "node1", "node2"), List.of()));
+        Shell issued = Shell.run(
+                scratch.resolve("certs"),
+                scratch.resolve("out"),
+                List.of(
+                        "bash",
+                        "-c",
+                        "tenure() { echo \"$*\"; }; chown() { :; }; . \"$0\"",
+                        secure.resolve(mounts(certs).get("/issue-certs.sh")).toString()));
+        assertThat(issued.exitCode()).as(issued.output()).isZero();
+        assertThat(issued.output()).startsWith("certs --out ca --realm docker --nodes node0,node1,node2 ");
+
+        for (String name : List.of("node0", "node1", "node2", "kv")) {
+            Map<String, String> mounts = mounts(group(services.get(name)));
+            String holder = name.equals("kv") ? "root" : name;
+            Path volume = volumes.get(mounts.get("/etc/tenure/tls"));
+            assertThat(mounts).doesNotContainValue("ca");
+            assertThat(volume.toFile().list()).containsExactlyInAnyOrder("ca.pem", holder + ".pem", holder + ".key");
+            assertThat(Files.getPosixFilePermissions(volume.resolve(holder + ".key")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            if (!name.equals("kv")) {
+                Path etc = Files.createDirectory(scratch.resolve(name));
+                Files.createSymbolicLink(etc.resolve("tls"), volume);
+                Settings settings = Settings.load(
+                        Files.copy(secure.resolve(mounts.get("/etc/tenure/node.yaml")), etc.resolve("node.yaml")));
+                assertThat(settings.self().peer().host()).isEqualTo(name);
+                try (NodeSecurity security = new NodeSecurity(settings)) {
+                    assertThat(security.tls()).isPresent();
+                }
+            }
+        }
+    }
+
+    /** Returns the source of each mount, by its path in the container. */
+    private static Map<String, String> mounts(Map<String, Object> service) {
+        return ((List<?>) service.get("volumes"))
+                .stream()
+                        .map(mount -> mount.toString().split(":", -1))
+                        .collect(Collectors.toMap(parts -> parts[1], parts -> parts[0]));
     }
 
     /** Current versions of Compose refuse to build one image several times at once, and would look for it in a registry. */

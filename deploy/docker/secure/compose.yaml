@@ -1,0 +1,106 @@
+# Three nodes on one machine, with TLS and authentication. Build the jars first (mvn package -DskipTests), then
+#   docker compose -f deploy/docker/secure/compose.yaml up --build --wait
+#   docker compose -f deploy/docker/secure/compose.yaml run --rm kv status
+# No port is published, because the nodes send clients to the leader by its host name. Clients join the network `tenure-secure`.
+
+# The name keeps these volumes apart from those of ../compose.yaml, which would serve the data without TLS.
+name: tenure-secure
+
+# ../compose.yaml explains these settings.
+x-node: &node
+  image: tenure
+  pull_policy: never
+  depends_on:
+    certs: {condition: service_completed_successfully}
+  environment:
+    TENURE_NODES_PER_HOST: "3"
+  healthcheck:
+    test: ["CMD", "bash", "-c", "exec 3<> /dev/tcp/127.0.0.1/7280 && printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$$code\" = 200 ]"]
+    interval: 5s
+    timeout: 2s
+    start_period: 30s
+    retries: 3
+  restart: unless-stopped
+  stop_grace_period: 30s
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  ulimits:
+    nofile: 65536
+
+services:
+  # Creates the certificates before the nodes start, and exits. No other container has the volume with the CA's key.
+  certs:
+    image: tenure
+    build:
+      context: ../../..
+      dockerfile: deploy/docker/Dockerfile
+    entrypoint: ["sh", "/issue-certs.sh"]
+    working_dir: /certs
+    volumes:
+      - ./issue-certs.sh:/issue-certs.sh:ro
+      - ca:/certs/ca
+      - tls0:/certs/node0
+      - tls1:/certs/node1
+      - tls2:/certs/node2
+      - root:/certs/root
+      - monitor:/certs/monitor
+    # New volumes belong to root, and the keys must belong to the user of the image.
+    user: "0:0"
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE]
+    security_opt: ["no-new-privileges:true"]
+    network_mode: none
+    healthcheck: {disable: true}
+
+  node0:
+    <<: *node
+    volumes:
+      - ./node0.yaml:/etc/tenure/node.yaml:ro
+      - tls0:/etc/tenure/tls:ro
+      - data0:/var/lib/tenure
+
+  node1:
+    <<: *node
+    volumes:
+      - ./node1.yaml:/etc/tenure/node.yaml:ro
+      - tls1:/etc/tenure/tls:ro
+      - data1:/var/lib/tenure
+
+  node2:
+    <<: *node
+    volumes:
+      - ./node2.yaml:/etc/tenure/node.yaml:ro
+      - tls2:/etc/tenure/tls:ro
+      - data2:/var/lib/tenure
+
+  # Runs kv as the administrator. The profile keeps `up` from starting it.
+  kv:
+    image: tenure
+    pull_policy: never
+    profiles: [tools]
+    entrypoint: ["kv"]
+    environment:
+      TENURE_CLUSTER: node0:7200,node1:7200,node2:7200
+      TENURE_CA: /etc/tenure/tls/ca.pem
+      TENURE_CERT: /etc/tenure/tls/root.pem
+      TENURE_KEY: /etc/tenure/tls/root.key
+    volumes:
+      - root:/etc/tenure/tls:ro
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    healthcheck: {disable: true}
+
+networks:
+  default:
+    name: tenure-secure
+
+volumes:
+  ca:
+  root:
+  monitor:
+  tls0:
+  tls1:
+  tls2:
+  data0:
+  data1:
+  data2:

@@ -1,0 +1,15 @@
+# Settings for node 1 of deploy/docker/secure/compose.yaml. docs/configuration.md explains every setting.
+nodeId: 1
+clusterId: docker
+members:
+  - {id: 0, peer: "node0:7100", client: "node0:7200"}
+  - {id: 1, peer: "node1:7100", client: "node1:7200"}
+  - {id: 2, peer: "node2:7100", client: "node2:7200"}
+# Listen on all interfaces of the container. Peers and clients connect to the host names above.
+bindAddress: 0.0.0.0
+dataDir: /var/lib/tenure
+profile: lan
+# The health check needs no certificate. Prometheus uses the one of monitor.
+http: {port: 7280, bindAddress: 0.0.0.0}
+# The paths start at the directory of this file, which is /etc/tenure in the container.
+security: {ca: tls/ca.pem, certificate: tls/node1.pem, key: tls/node1.key}
