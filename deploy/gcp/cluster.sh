@@ -20,11 +20,16 @@ usage: deploy/gcp/cluster.sh COMMAND [options]
   start    starts the nodes
   stop     stops the nodes; the machines and disks remain, and are still billed
   delete   deletes everything that make created, including all data; asks for confirmation, and is safe to repeat
+  kv       runs kv on one of the machines, as root, with the arguments after --, as in: kv -- user list
+  renew-certs
+           issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
 These commands change the members of a running cluster, and are safe to repeat. A new node needs an ID above all earlier ones.
   add-node ID...        creates machines in the locations of --zones or --regions, and adds their nodes to the cluster
   remove-node ID...     removes members, and deletes their machines and disks; asks for confirmation
   replace-node OLD NEW  does both in one step, by default in the zone of the old machine, which may be lost
 
+  --secure             for make or deploy: use TLS and authentication on all ports. The cluster then stays secured, even without
+                       this option. A cluster that is running without TLS needs three such deployments.
   --name NAME          the prefix of all resource names; each cluster in a project needs its own (default: tenure)
   --project ID         the project (default: the one that gcloud is configured with)
   --regions SET|LIST   gcp3 (us-east1, europe-west1, asia-northeast1; default), gcp3us (us-east1, us-central1, us-west1),
@@ -33,18 +38,18 @@ These commands change the members of a running cluster, and are safe to repeat. 
   --machine-type TYPE  default: n2d-standard-2; not E2 or the fourth generation (N4, C4, ...); for Arm, T2A
   --disk-type TYPE     the type of the data disks (default: pd-ssd)
   --disk-size GB       the size of the data disks (default: 20)
-  --state DIR          the directory for the inventory, the ssh configuration and its key (default: ./tenure-gcp)
+  --state DIR          the directory for the inventory, the ssh configuration and key, and the certificates (default: ./tenure-gcp)
   --user NAME          the ssh user to create on the machines (default: tenure-admin)
   --base-port P        node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
   --profile NAME       the timing profile: lan, geo or assignment (default: geo)
   --redis              for make and deploy: open port P+260+N for Redis clients and P+270+N for Redis Cluster clients
   --http               for make and deploy: open port P+280+N for the HTTP API, metrics and health checks
-                       These ports have no passwords. They stay open until you deploy with --no-redis or --no-http.
+                       They stay open until you deploy with --no-redis or --no-http. Without --secure, they have no passwords.
   --settings FILE      additional settings for every node, such as leader placement; see deploy/local/node0.yaml
   --jvm OPTIONS        JVM options that replace those of deploy/jvm.options
   --wait SECONDS       how long to wait for the machines to become ready (default: 600), and for a healthy cluster at
                        each step (default: 90)
-  --without ID         for upgrade: leave out this node, whose machine is lost; may be repeated
+  --without ID         for upgrade and renew-certs: leave out this node, whose machine is lost; may be repeated
   --yes                do not ask for confirmation
   --dry-run            print the commands without running them
 END
@@ -52,14 +57,14 @@ END
 
 command="${1:-}"
 case "$command" in
-  make | deploy | upgrade | check | start | stop | delete | add-node | remove-node | replace-node) shift ;;
+  make | deploy | upgrade | check | start | stop | delete | kv | renew-certs | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be make, deploy, upgrade, check, start, stop, delete, add-node, remove-node or replace-node, not '$command'"
+    fail "the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 read_options "$@"
@@ -68,7 +73,7 @@ case "$command" in
   make | deploy) ;;
   *) if was_given --redis || was_given --http; then fail "only make and deploy open and close the Redis and HTTP ports"; fi ;;
 esac
-[ "$command" = upgrade ] || ! was_given --without || fail "--without is only for upgrade"
+case "$command" in upgrade | renew-certs) ;; *) ! was_given --without || fail "--without is only for upgrade and renew-certs" ;; esac
 [[ "$command" != *-node ]] || take_new_zones
 state="${state:-tenure-gcp}"
 check_path --state "$state"
@@ -78,6 +83,10 @@ case "$here$PWD$state" in *[,%=\"]*) fail "the paths of this script and of the -
 if [ -f "$state/cluster" ]; then
   recall "$state/cluster"
   check_options
+fi
+certs="$state/certs"
+if [[ "$command" = *-node && "$dry_run" = no && ! -d "$certs" ]] && was_given --secure; then # before any machine is created
+  fail "$command cannot secure a cluster, and there are no certificates in $certs. Run deploy --secure first."
 fi
 
 # ---------------------------------------------------------------------------------------------- gcloud
@@ -256,7 +265,7 @@ write_inventory() {
   mv "$state/inventory.new" "$state/inventory"
   write_ssh_config
   cat "$state/inventory"
-  if [ "$state" = tenure-gcp ]; then say "next: $me deploy"; else say "next: $(quoted "$me" deploy --state "$state")"; fi
+  if [ "$state" = tenure-gcp ]; then say "next: $me deploy --secure"; else say "next: $(quoted "$me" deploy --secure --state "$state")"; fi
 }
 
 write_ssh_config() {
@@ -328,6 +337,10 @@ over_ssh() { # COMMAND [ARGUMENT...]
   for option in redis http; do
     if [ "${!option}" = yes ] && [ "$1" != upgrade ]; then arguments+=("--$option"); fi
   done
+  arguments+=(--certs "$certs")
+  # The option of make applies only to the first deployment, because each further one would move a running cluster to the next stage.
+  if was_given --secure || [[ "$1" = deploy && "$secure" = yes && ! -d "$certs" ]]; then arguments+=(--secure); fi
+  [ "$1" != deploy ] || [ "$yes" = no ] || arguments+=(--yes)
   ! was_given --wait || arguments+=(--wait "$wait_seconds")
   [ "$dry_run" = no ] || arguments+=(--dry-run)
   if was_given --redis || was_given --http; then change_ports; fi
@@ -336,6 +349,7 @@ over_ssh() { # COMMAND [ARGUMENT...]
     set_up_ssh "$state/inventory" ""
     ready "${adding:-${ids[*]}}"
   fi
+  [ "$1" != kv ] || arguments+=(-- ${kv_arguments[@]+"${kv_arguments[@]}"})
   "$here/../ssh/cluster.sh" "${arguments[@]}"
 }
 
@@ -412,10 +426,13 @@ $name-ssh,$name"
 forget_state() {
   if [ "$dry_run" = yes ]; then
     quoted rm -f "$state"/{cluster,inventory,ssh_config,ssh-keys,id,id.pub,known_hosts}
+    quoted rm -rf "$certs"
     return 0
   fi
   [ -d "$state" ] || return 0
   rm -f "$state"/{cluster,cluster.new,inventory,inventory.new,ssh_config,ssh-keys,ssh.err,id,id.pub,known_hosts,known_hosts.old}
+  # The directory is the user's own if it lacks this file.
+  if is_env_file "$certs/env.sh"; then rm -rf "$certs"; fi
   rmdir "$state" 2> /dev/null || true # the directory stays if it has other files
 }
 

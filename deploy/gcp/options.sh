@@ -15,10 +15,12 @@ profile=geo
 settings=""
 jvm=""
 wait_seconds=600
+secure=no
 redis=no
 http=no
 without=()
 change=()
+kv_arguments=()
 new_zones=()
 # The IDs of the machines, the lowest ID that was never used, and the regions that have a subnet.
 machine_ids=""
@@ -60,9 +62,15 @@ read_options() { # ARGUMENT...
         given="$given --${1##*-}"
         shift
         ;;
-      --yes)
-        yes=yes
+      --secure | --yes)
+        printf -v "${1#--}" yes
+        given="$given $1"
         shift
+        ;;
+      --)
+        [ "$command" = kv ] || fail "only the command kv takes arguments after --"
+        kv_arguments=("${@:2}")
+        break
         ;;
       --dry-run)
         dry_run=yes
@@ -172,8 +180,8 @@ take_new_zones() {
 }
 
 # The options of `make` are saved for the other commands.
-remembered="name project zones user base_port profile jvm machine_type disk_type disk_size redis http machine_ids next_machine_id subnet_regions"
-changeable=" profile jvm machine_type disk_type disk_size redis http " # a new value applies to what is created or started later
+remembered="name project zones user base_port profile jvm machine_type disk_type disk_size secure redis http machine_ids next_machine_id subnet_regions"
+changeable=" profile jvm machine_type disk_type disk_size secure redis http " # a new value applies to what is created or started later
 
 remember() { # FILE
   local key

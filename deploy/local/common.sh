@@ -14,6 +14,18 @@ number() { # NAME VALUE FROM TO
   fi
 }
 
+# Prints a command line, quoted for a shell.
+quoted() {
+  local word line=""
+  for word in "$@"; do
+    case "$word" in
+      '' | *[!A-Za-z0-9_./:=,@%+-]*) word="'$(printf '%s' "$word" | sed "s/'/'\\\\''/g")'" ;;
+    esac
+    line="$line${line:+ }$word"
+  done
+  printf '%s\n' "$line"
+}
+
 given="" # the options of the command line
 was_given() { # OPTION
   case "$given " in *" $1 "*) return 0 ;; esac
@@ -126,6 +138,28 @@ check_ports() { # BASE_PORT REDIS HTTP
 # Prints the major version of this java, or nothing if it does not run.
 java_major() { "$1" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1; }
 
+# ---------------------------------------------------------------------------------------------- certificates
+
+# The first line of env.sh. `tenure demo` writes the same one.
+env_header='# Source this file to make kv and the Java SDK connect to the secured cluster as root.'
+
+absolute() { (CDPATH="" cd -- "$1" && pwd); } # DIRECTORY
+
+is_env_file() { [[ "$(read_small_file "$1")" = "$env_header"* ]]; } # FILE
+
+# A token would take precedence over the certificate.
+write_env_file() { # FILE CERTIFICATE_DIRECTORY
+  local directory
+  if [ -e "$1" ] && ! is_env_file "$1"; then fail "$1 was not written by this script, which would overwrite it; move it away"; fi
+  directory="$(absolute "$2")"
+  printf '%s\n' "$env_header" "export TENURE_CA=$(quoted "$directory/ca.pem")" "export TENURE_CERT=$(quoted "$directory/root.pem")" \
+    "export TENURE_KEY=$(quoted "$directory/root.key")" "unset TENURE_TOKEN_FILE" > "$1"
+}
+
+# The options with which redis-cli and curl use the variables of env.sh.
+# shellcheck disable=SC2016 # the user's shell expands these
+certificate_options='--cacert "$TENURE_CA" --cert "$TENURE_CERT" --key "$TENURE_KEY"'
+
 # ---------------------------------------------------------------------------------------------- health
 
 # Whether a table of `kv status` shows a leader and no unreachable node.
@@ -137,7 +171,8 @@ shows_healthy() { # TABLE
 # ahead, so the goal is the highest commit index of the first healthy table.
 shows_caught_up() { # TABLE
   local rows indexes
-  rows="$(printf '%s\n' "$1" | awk -v skipped=" $skipped " '!index(skipped, " " $1 " ")')"
+  # Notes, such as those on certificates, follow the table.
+  rows="$(printf '%s\n' "$1" | awk -v skipped=" $skipped " '$1 ~ /^(NODE|[0-9]+|[?])$/ && !index(skipped, " " $1 " ")')"
   shows_healthy "$rows" || return 1
   # A node that has just restarted may know a high commit index before it has heard from the leader.
   leader="$(printf '%s\n' "$rows" | awk 'below { print $5 } $1 == "NODE" { below = 1 }' | sort -u)"
@@ -264,6 +299,23 @@ members_on_host() { # DIR ID RUNNER
   else
     members_of_folder "$1/data/logs_node_$2"
   fi
+}
+
+# Prints a node's security.stage, or "none", followed by a word for each CA that it trusts. Prints nothing if it is not installed.
+security_on_host() { # DIR ID
+  local stage
+  [ -f "$1/node$2.runner" ] || return 0
+  stage="$(read_small_file "$1/node$2.yaml" | sed -n 's/^security: {stage: \([a-z]*\),.*/\1/p')"
+  say "${stage:-none}"
+  if [ "$(read_small_file "$1/node$2.runner")" = systemd ]; then
+    authorities_in "$prefix/etc/tenure/node$2.tls/ca.pem" as_root
+  else
+    authorities_in "$1/node$2.tls/ca.pem"
+  fi
+}
+
+authorities_in() { # PEM_FILE [as_root]: prints the first line of each certificate, which contains its serial number
+  read_small_file "$@" | tr -d '\r' | sed -n '/-BEGIN CERTIFICATE-/{n;p;}' || true
 }
 
 in_order() { sort -nu | tr '\n' ' ' | sed 's/ $//'; } # reads one ID per line, and prints them on one line

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Writes the settings of the nodes for up.sh, which sources this file. It runs on bash 3.2 and later.
+# Writes the settings and certificates of the nodes for up.sh, which sources this file. It runs on bash 3.2 and later.
 
 member_lines() { # IDS
   local id
@@ -28,13 +28,14 @@ profile: $profile
 redis: {port: $(redis_port "$1" "$base"), clusterPort: $(redis_cluster_port "$1" "$base"), optional: true}
 http: {port: $(http_port "$1" "$base"), optional: true}
 END
+  [ "$secure" = no ] || say "$security_line"
 }
 
 is_generated() { [[ "$(read_small_file "$1")" = '# Written by deploy/local/up.sh'* ]]; } # FILE
 
-# Prints settings without the lines that differ between two generated files: the first one, and those for members.
+# Prints settings without the lines that differ between two generated files: the first one, and those for members and security.
 comparable() { # TEXT
-  tail -n +2 <<< "$1" | grep -vxF -e "$(member_lines "$(sed -n 's/^  - {id: \([0-9]*\),.*/\1/p' <<< "$1")")"
+  tail -n +2 <<< "$1" | grep -vxF -e "$security_line" -e "$(member_lines "$(sed -n 's/^  - {id: \([0-9]*\),.*/\1/p' <<< "$1")")"
 }
 
 # A file without that first line belongs to the user. A file that has the line but differs is renamed, so that no edit is lost.
@@ -61,4 +62,53 @@ generated_addresses() {
       say "$id 127.0.0.1:$(peer_port "$id" "$base") 127.0.0.1:$(client_port "$id" "$base")"
     fi
   done
+}
+
+# ---------------------------------------------------------------------------------------------- security
+
+# All nodes have the same host, so they share a certificate.
+security_line='security: {ca: certs/ca.pem, certificate: certs/127.0.0.1.pem, key: certs/127.0.0.1.key}'
+
+has_security() { grep -qE '^security:[[:space:]]*($|[{#])' <<< "$(read_small_file "$data/node$1.yaml")"; } # ID
+
+was_secured() {
+  local id
+  ! is_env_file "$data/env.sh" || return 0
+  for id in "${ids[@]}"; do
+    if grep -qxF -e "$security_line" <<< "$(read_small_file "$data/node$id.yaml")"; then return 0; fi
+  done
+  return 1
+}
+
+# Sets $secure for a directory that was secured before, and refuses what would leave a node without TLS.
+read_security() {
+  local id
+  if was_secured; then
+    secure=yes
+  elif [ "$secure" = yes ] && [ "$command" != start ]; then
+    fail "$command cannot secure a running cluster. Stop it with down.sh, and start it with --secure; it keeps its data."
+  fi
+  [ "$secure" = yes ] || return 0
+  for id in "${ids[@]}"; do
+    if [ -e "$data/node$id.yaml" ] && ! is_generated "$data/node$id.yaml" && ! has_security "$id"; then
+      fail "the cluster is to be secured, but $data/node$id.yaml has your own settings, without TLS. Delete the file, or add this line:
+  $security_line"
+    fi
+  done
+}
+
+create_certificates() {
+  "$java" "${kv_jvm[@]}" -jar "$node_jar" certs --out "$data/certs" --realm local --nodes 127.0.0.1 --extra-names localhost > /dev/null \
+    || fail "the certificates in $data/certs cannot be used. To get new ones, delete that directory and start again."
+  write_env_file "$data/env.sh" "$data/certs"
+}
+
+# Sets the environment for kv. The caller's variables may be those of another cluster, so they stay only for settings with their own TLS.
+set_credentials() {
+  if [ "$secure" = yes ]; then
+    [ -f "$data/certs/root.key" ] || fail "$data/certs/root.key is missing. Stop the cluster, delete $data/certs, and start it again."
+    export TENURE_CA="$data/certs/ca.pem" TENURE_CERT="$data/certs/root.pem" TENURE_KEY="$data/certs/root.key" TENURE_TOKEN_FILE=""
+  elif is_generated "$data/node${ids[0]}.yaml" || ! has_security "${ids[0]}"; then
+    unset TENURE_CA TENURE_CERT TENURE_KEY TENURE_TOKEN_FILE
+  fi
 }

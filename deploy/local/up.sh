@@ -17,7 +17,7 @@ me="up.sh"
 
 usage() {
   cat << 'END'
-usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--wait SECONDS] [--detach]
+usage: up.sh [--nodes N] [--data DIR] [--base-port P] [--profile lan|geo|assignment] [--secure] [--wait SECONDS] [--detach]
        up.sh COMMAND [--data DIR] [--wait SECONDS] [--yes]
 Without a command, the script starts the cluster. The commands change a running cluster, and are safe to repeat:
   upgrade               restarts the nodes with the current build, one at a time, the leader last, and only while all are healthy
@@ -30,6 +30,8 @@ Without a command, the script starts the cluster. The commands change a running 
   --base-port P   node N uses port P+200+N for clients and P+100+N for peers (default: 7000); if they are free, it also
                   uses P+260+N for Redis, P+270+N for Redis Cluster and P+280+N for HTTP
   --profile NAME  the timing profile (default: lan)
+  --secure        use TLS and authentication on all ports; creates certificates in DIR/certs, and DIR/env.sh, which you source to
+                  connect as root. The directory stays secured from then on, even without this option.
   --wait SECONDS  how long to wait for a healthy cluster (default: 300); a start that takes longer stops the nodes
   --detach        leave the nodes running and return; down.sh stops them
   --yes           do not ask for confirmation
@@ -43,6 +45,7 @@ data=assignment
 base=7000
 profile=lan
 wait_seconds=300
+secure=no
 detach=no
 yes=no
 change=()
@@ -69,7 +72,7 @@ while [ $# -gt 0 ]; do
       esac
       shift 2
       ;;
-    --detach | --yes)
+    --secure | --detach | --yes)
       printf -v "${1#--}" yes
       shift
       ;;
@@ -147,6 +150,7 @@ else
   recorded_members | check_members "${ids[*]}" "--nodes $nodes" "--nodes COUNT, or start a new cluster in another directory with --data"
 fi
 nodes="${#ids[@]}"
+read_security
 
 # ---------------------------------------------------------------------------------------------- tools
 
@@ -216,7 +220,7 @@ addresses_of() { # IDS: in the form that kv --cluster accepts
 cluster="$(addresses_of "${ids[*]}")"
 
 conf_folder="$data"
-if [ "${ids[*]} $base $profile $data" = "0 1 2 7000 lan assignment" ]; then conf_folder="$here"; fi
+if [ "${ids[*]} $base $profile $data $secure" = "0 1 2 7000 lan assignment no" ]; then conf_folder="$here"; fi
 
 # ---------------------------------------------------------------------------------------------- nodes
 
@@ -266,6 +270,7 @@ await_port() { # ID DEADLINE
 }
 
 if [ "$command" != start ]; then
+  set_credentials
   install_jar
   if [ "$command" = upgrade ]; then upgrade; else change_nodes; fi
   exit 0
@@ -277,6 +282,8 @@ id="$(running_ids)"
 [ -z "$id" ] || fail "node ${id%% *} is already running in $data. Stop it with: deploy/local/down.sh --data $(printf %q "$data")"
 rm -f "$data"/node_*.pid
 for id in "${ids[@]}"; do refuse_taken_ports "$id"; done
+[ "$secure" = no ] || create_certificates
+set_credentials
 install_jar
 
 launched=no
@@ -352,13 +359,22 @@ listener() { # SETTING: prints HOST:PORT of the first node that has this listene
 for id in "${ids[@]}"; do
   sed -n "s/^[^ ]* WARN .*Listeners: /$me: warning: node $id: /p" "$data/node_$id.out" >&2
 done
+redis_cli=redis-cli
+curl="curl "
+if [ "$secure" = yes ]; then
+  redis_cli="redis-cli --tls $certificate_options"
+  curl="curl $certificate_options https://"
+  say "The cluster is secured. Set the credentials of root in each shell that runs a client."
+  say "Set the credentials: . $(quoted "$(absolute "$data")/env.sh")"
+  say "With kv:             $(quoted "$root/deploy/bin/kv" --cluster "$cluster" status)"
+fi
 address="$(listener redis.port)"
 if [ -n "$address" ]; then
   host="-h ${address%:*} "
-  say "With Redis clients:  redis-cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
+  say "With Redis clients:  $redis_cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
 fi
 address="$(listener http.port)"
-if [ -n "$address" ]; then say "Over HTTP:           curl $address/keys/name1"; fi
+if [ -n "$address" ]; then say "Over HTTP:           $curl$address/keys/name1"; fi
 
 if [ "$detach" = yes ]; then
   settled=yes

@@ -8,6 +8,8 @@ me="deploy/ssh/cluster.sh"
 . "$here/common.sh"
 # shellcheck source=deploy/ssh/members.sh
 . "$here/members.sh"
+# shellcheck source=deploy/ssh/security.sh
+. "$here/security.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
 
@@ -22,6 +24,9 @@ usage: deploy/ssh/cluster.sh COMMAND --inventory FILE [options]
   start    starts all nodes
   stop     stops all nodes
   remove   stops the nodes and deletes their files on the hosts, including all data; asks for confirmation
+  kv       runs kv on one of the hosts, as root, with the arguments after --, as in: kv --inventory FILE -- user list
+  renew-certs
+           issues new certificates for the nodes, root and monitor, and installs those of the nodes without a restart
 These commands change the members of a running cluster, and are safe to repeat. A new node needs a line in the inventory, an ID
 above all earlier ones, and the options of the last deploy. Delete the line of a removed node afterwards.
   add-node ID...        installs new nodes, waits until they have caught up, and makes them voters
@@ -29,6 +34,9 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   replace-node OLD NEW  does both in one step; the old host may be lost
 
   --inventory FILE   one line per node: id region address [ssh-destination [ssh-port]] [priority=N]; # begins a comment
+  --secure           for deploy: use TLS and authentication on all ports. The cluster then stays secured, even without this option.
+                     A cluster that is running without TLS needs three such deployments, and each says what to do next.
+  --certs DIR        the directory on this machine for the CA and all certificates (default: FILE.certs, next to the inventory)
   --ssh-config FILE  the ssh configuration (default: the file ssh_config next to the inventory, if it exists)
   --base-port P      node N uses port P+200+N for clients and P+100+N for peers (default: 7000)
   --cluster-id NAME  the name of the cluster (default: tenure)
@@ -42,24 +50,26 @@ above all earlier ones, and the options of the last deploy. Delete the line of a
   --runner NAME      auto, systemd or nohup (default: auto, which uses systemd on a host that has it and allows root access)
   --dir DIR          the directory on the hosts (default: tenure, in the user's home directory)
   --wait SECONDS     how long to wait for a healthy cluster at each step (default: 90)
-  --without ID       for upgrade: leave out this node, whose host is lost; may be repeated
+  --without ID       for upgrade and renew-certs: leave out this node, whose host is lost; may be repeated
   --yes              do not ask for confirmation
   --dry-run          print the commands without running them
-The hosts need bash, tar and Java 17 or later. There are no passwords and no encryption, so keep all ports on a private network.
+The hosts need bash, tar and Java 17 or later. To create certificates, this machine needs Java too.
+Without --secure there are no passwords and no encryption, so keep all ports on a private network.
 END
 }
 
 command="${1:-}"
 change=()
+kv_arguments=()
 case "$command" in
-  deploy | upgrade | check | start | stop | remove | add-node | remove-node | replace-node) shift ;;
+  deploy | upgrade | check | start | stop | remove | kv | renew-certs | add-node | remove-node | replace-node) shift ;;
   -h | --help)
     usage
     exit 0
     ;;
   *)
     usage >&2
-    fail "the command must be deploy, upgrade, check, start, stop, remove, add-node, remove-node or replace-node, not '$command'"
+    fail "the command must be deploy, upgrade, check, start, stop, remove, kv, renew-certs, add-node, remove-node or replace-node, not '$command'"
     ;;
 esac
 
@@ -73,6 +83,8 @@ settings=""
 jvm=""
 runner=auto
 dir=tenure
+secure=no
+certs=""
 redis=no
 http=no
 wait_seconds=90
@@ -83,7 +95,7 @@ while [ $# -gt 0 ]; do
   given="$given $1"
   case "$1" in
     --inventory | --ssh-config | --base-port | --cluster-id | --profile | --bind | --settings | --jvm | --runner | --dir \
-      | --wait | --without)
+      | --certs | --wait | --without)
       [ $# -ge 2 ] || fail "$1 needs a value"
       case "$1" in
         --inventory) inventory="$2" ;;
@@ -96,6 +108,7 @@ while [ $# -gt 0 ]; do
         --jvm) jvm="$2" ;;
         --runner) runner="$2" ;;
         --dir) dir="$2" ;;
+        --certs) certs="$2" ;;
         --wait) wait_seconds="$2" ;;
         --without)
           number --without "$2" 0 9999
@@ -104,9 +117,14 @@ while [ $# -gt 0 ]; do
       esac
       shift 2
       ;;
-    --yes | --redis | --http)
+    --yes | --secure | --redis | --http)
       printf -v "${1#--}" yes
       shift
+      ;;
+    --)
+      [ "$command" = kv ] || fail "only the command kv takes arguments after --"
+      kv_arguments=("${@:2}")
+      break
       ;;
     --dry-run)
       dry_run=yes
@@ -127,6 +145,7 @@ while [ $# -gt 0 ]; do
   esac
 done
 [[ "$command" != *-node ]] || read_change "$command" ${change[@]+"${change[@]}"}
+[ "$command" != kv ] || [ "${#kv_arguments[@]}" -gt 0 ] || fail "kv needs its arguments after --, as in: kv -- user list"
 
 [ -n "$inventory" ] || fail "--inventory FILE is missing"
 number --base-port "$base_port" 1024 55000
@@ -135,8 +154,8 @@ if [ "$command" = upgrade ]; then
   for option in --profile --bind --redis --http --settings --jvm --runner; do
     ! was_given "$option" || fail "upgrade keeps the settings that the nodes have; to change $option, use deploy"
   done
-elif [ -n "$without" ]; then
-  fail "--without is only for upgrade"
+elif [ -n "$without" ] && [ "$command" != renew-certs ]; then
+  fail "--without is only for upgrade and renew-certs"
 fi
 case "$cluster_id" in '' | *[!A-Za-z0-9._-]*) fail "--cluster-id may contain only letters, digits, dots, dashes and underscores, not '$cluster_id'" ;; esac
 case "$profile" in lan | geo | assignment) ;; *) fail "--profile must be lan, geo or assignment, not '$profile'" ;; esac
@@ -153,7 +172,7 @@ for id in $without; do
 done
 # The nodes whose hosts this command works on.
 nodes="$(ids_except "${ids[*]}" "$without")"
-[ -n "$nodes" ] || fail "--without leaves no node to upgrade"
+[ -n "$nodes" ] || fail "--without leaves no node for $command"
 further=""
 if [ -n "$settings" ]; then further="$(text_of "$settings")" || exit 1; fi
 for option in redis http; do
@@ -161,6 +180,7 @@ for option in redis http; do
     fail "--$option conflicts with the setting '$option' in $settings; leave out the option, and set the port and bindAddress in that file"
   fi
 done
+read_security_options
 set_up_ssh "$inventory" "$ssh_config"
 cluster="$(cluster_addresses "$base_port")"
 
@@ -179,11 +199,11 @@ on_node() { # INDEX ARGUMENTS...: runs node.sh on that host
 
 host() { printf 'node %s (%s, %s)' "${ids[$1]}" "${regions[$1]}" "${destinations[$1]}"; } # INDEX
 
-on_any_node() { # ARGUMENTS...: runs node.sh on the first reachable host that has it
+on_any_node() { # ARGUMENTS...: runs a command of node.sh that calls kv, on the first reachable host that has it
   local id code
   for id in $nodes; do
     code=0
-    on_node "$(index_of "$id")" "$@" || code=$?
+    on_node_as_root "$(index_of "$id")" "$@" || code=$?
     # ssh exits with 255 if it cannot connect, and bash with 127 if the script is missing.
     [ "$code" -eq 255 ] || [ "$code" -eq 127 ] || return "$code"
   done
@@ -192,23 +212,30 @@ on_any_node() { # ARGUMENTS...: runs node.sh on the first reachable host that ha
 
 refuse_unreachable() { # INDEX
   local advice=""
-  [ "$command" != upgrade ] || advice=". If the host is lost, use replace-node, or add --without ${ids[$1]}"
+  [ "$command" = deploy ] || advice=". If the host is lost, use replace-node, or add --without ${ids[$1]}"
   fail "$(host "$1") is unreachable; no node was changed$advice"
 }
 
-# Runs before anything is copied, so it sends the script to each host's bash on standard input.
+# Runs before anything is copied, so it sends the script to the host's bash on standard input.
+ask_host() { # INDEX FUNCTION ARGUMENT...: the function is one of deploy/local/common.sh
+  ssh_to "$1"
+  if [ "$dry_run" = yes ]; then
+    say "(cat deploy/local/common.sh; echo $(quoted "$(quoted "${@:2}")")) | $(quoted "${ssh_words[@]}" "bash -s")"
+  else
+    (cat "$root/deploy/local/common.sh" && quoted "${@:2}") | "${ssh_words[@]}" "bash -s"
+  fi
+}
+
 recorded_members() {
-  local id i look seen code
+  local id i seen code
   for id in $(ids_except "$nodes" "$adding $removing"); do
     i="$(index_of "$id")"
-    look="$(quoted members_on_host "$dir" "$id" "$runner")"
-    ssh_to "$i"
+    code=0
+    seen="$(ask_host "$i" members_on_host "$dir" "$id" "$runner")" || code=$?
     if [ "$dry_run" = yes ]; then
-      say "(cat deploy/local/common.sh; echo $(quoted "$look")) | $(quoted "${ssh_words[@]}" "bash -s")"
+      say "$seen" # the command
       continue
     fi
-    code=0
-    seen="$( (cat "$root/deploy/local/common.sh" && printf '%s\n' "$look") | "${ssh_words[@]}" "bash -s")" || code=$?
     case "$command" in deploy | upgrade) [ "$code" -eq 0 ] || refuse_unreachable "$i" ;; esac
     printf '%s\n' "$seen" | awk -F '\t' -v host="${destinations[i]}" 'NF == 3 { print $1 "\t" $2 "\t" host ":" $3 }'
   done
@@ -255,13 +282,8 @@ stage_files() {
 settings_of() { # INDEX
   node_settings "$1" "$cluster_id" "$profile" "$base_port" "$bind"
   listener_settings "$1" "$base_port" "$bind" "$redis" "$http"
+  security_settings "${ids[$1]}"
   printf '%s\n' "$further" # its last line may lack a line break
-}
-
-warn_of_open_ports() {
-  [ "$redis" = yes ] || [ "$http" = yes ] || return 0
-  say "$me: warning: the Redis and HTTP ports have no passwords and no encryption. Anyone who can connect to them can read and" \
-    "change all data, so allow only your own clients in the firewall." >&2
 }
 
 # Runs both deploy and upgrade.
@@ -269,7 +291,7 @@ deploy() {
   local id i code stopped="" running=""
   stage_files
   check_inventory
-  warn_of_open_ports
+  find_stage
   for id in $nodes; do
     i="$(index_of "$id")"
     push "$i" "$scripts" "$dir" || refuse_unreachable "$i"
@@ -282,9 +304,13 @@ deploy() {
       *) fail "$(host "$i") did not report whether it is running; no node was changed" ;;
     esac
   done
+  [ "$command" = upgrade ] || choose_stage "$running"
+  prepare_certificates "$nodes" "$running"
+  warn_of_open_ports
   rolling_restart "$stopped" "$running"
   if [ -z "$running" ]; then on_any_node status "$cluster" "$wait_seconds"; else say "$table"; fi
   if [ "$command" = deploy ] && [ -n "$(newest_change_in <<< "$records")" ]; then update_members "$(members_of_inventory)"; fi
+  [ "$command" = upgrade ] || explain_security
 }
 
 await_leader() {
@@ -306,7 +332,7 @@ restart_node() { # ID
   say "$(host "$i"): copying"
   if [ "$command" = upgrade ]; then
     push "$i" "$staging" "$dir"
-    on_node "$i" upgrade "$1"
+    on_node_with_its_key "$i" upgrade "$1"
     return
   fi
   if [ "$dry_run" = no ]; then
@@ -315,7 +341,7 @@ restart_node() { # ID
     jvm_of "$i" > "$staging/jvm_options"
   fi
   push "$i" "$staging" "$dir"
-  on_node "$i" deploy "$1" "$runner"
+  on_node_with_its_key "$i" deploy "$1" "$runner"
 }
 
 on_all() { # COMMAND: runs it with node.sh on every host, even if one fails
@@ -346,9 +372,18 @@ remove() {
 
 case "$command" in
   deploy | upgrade) deploy ;;
-  check) on_any_node status "$cluster" 0 ;;
+  check)
+    find_stage
+    on_any_node status "$cluster" 0
+    ;;
+  kv)
+    find_stage
+    run_kv "${kv_arguments[@]}"
+    ;;
+  renew-certs) renew_certificates ;;
   start)
     check_inventory
+    find_stage
     on_all start
     on_any_node status "$cluster" "$wait_seconds"
     ;;

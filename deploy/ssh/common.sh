@@ -20,18 +20,6 @@
 # shellcheck source=deploy/local/changes.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../local/changes.sh"
 
-# Prints a command line, quoted for a shell.
-quoted() {
-  local word line=""
-  for word in "$@"; do
-    case "$word" in
-      '' | *[!A-Za-z0-9_./:=,@%+-]*) word="'$(printf '%s' "$word" | sed "s/'/'\\\\''/g")'" ;;
-    esac
-    line="$line${line:+ }$word"
-  done
-  printf '%s\n' "$line"
-}
-
 dry_run=no
 run() { # COMMAND...; only prints it in a dry run
   if [ "$dry_run" = yes ]; then quoted "$@"; else "$@"; fi

@@ -10,6 +10,7 @@ change_nodes() {
   [ -n "$(ids_except "${ids[*]}" "$adding")" ] || fail "$inventory must also list the nodes that are members already"
   # kv runs on the first of these hosts that has it. A node is often removed because its host is lost.
   nodes="$(ids_except "${ids[*]}" "$adding $removing") $(ids_except "$removing" "$(ids_except "$removing" "${ids[*]}")") $adding"
+  find_stage
   if [ "$dry_run" = yes ]; then
     run_kv members
     members="$(ids_except "${ids[*]}" "$adding") $removing"
@@ -20,7 +21,9 @@ change_nodes() {
   fi
   if [ -n "$(ids_except "$adding" "$members")" ]; then
     stage_files
+    refuse_mixed_stages
     [ "$dry_run" = yes ] || refuse_other_options
+    prepare_certificates "$adding" ""
     warn_of_open_ports
   fi
   change_members

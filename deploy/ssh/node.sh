@@ -25,6 +25,9 @@ usage: node.sh deploy ID auto|systemd|nohup   installs the settings, jar and uni
        node.sh healthy CLUSTER SECONDS        also waits until every node has caught up, and prints no table
        node.sh leader CLUSTER SECONDS IDS     does the same for all nodes but IDS, and prints the leader's ID and the status table
        node.sh kv CLUSTER ARGUMENT...         runs kv
+       node.sh --certs NAME COMMAND...        first reads a tar archive with ca.pem, NAME.pem and NAME.key from standard input.
+                                              deploy and upgrade install them; kv uses them, and leaves no copy on this host.
+       node.sh --certs NAME renew ID          installs them without a restart
 With systemd, which needs root or passwordless sudo, the node is the unit tenure@ID and uses /opt/tenure, /etc/tenure and /var/lib/tenure.
 Otherwise, it is started with nohup, and all its files are in the directory of this script.
 END
@@ -99,6 +102,54 @@ last_lines() { # ID
   fi
 }
 
+# ---------------------------------------------------------------------------------------------- certificates
+
+received="" # a private directory that is deleted when this script exits
+
+receive_certificates() { # NAME
+  local parent="${TMPDIR:-/tmp}"
+  if [ -d /dev/shm ] && [ -w /dev/shm ]; then parent=/dev/shm; fi # it is in memory, so that no key reaches a disk
+  received="$(mktemp -d "$parent/tenure.XXXXXXXX")"
+  trap 'rm -rf "$received"' EXIT
+  tar -xof - -C "$received"
+  certificate="$received/$1.pem"
+  key="$received/$1.key"
+}
+
+# Checks the settings together with the received certificates, before either replaces what the node has.
+check_settings() { # ID JAR SETTINGS
+  local file="$3"
+  if [ -n "$received" ]; then
+    copy_certificates "$received/node$1.tls"
+    cp "$3" "$received"
+    file="$received/${3##*/}"
+  fi
+  "$java" -jar "$2" --conf "$file" --check > /dev/null
+}
+
+# The key is never readable by others, and a node that reloads its files never sees a part of one.
+copy_certificates() { # DIRECTORY [as_root]: with as_root, the key belongs to the user of the unit
+  local file
+  ${2:-} install -d -m 755 "$1"
+  ${2:-} install -m 644 "$received/ca.pem" "$1/ca.pem.new"
+  ${2:-} install -m 644 "$certificate" "$1/node.pem.new"
+  ${2:-} install -m 600 "$key" "$1/node.key.new"
+  [ -z "${2:-}" ] || as_root chown tenure: "$1/node.key.new"
+  for file in ca.pem node.pem node.key; do ${2:-} mv -f "$1/$file.new" "$1/$file"; done
+}
+
+install_certificates() { # ID RUNNER
+  if [ "$2" = systemd ]; then copy_certificates "$etc/node$1.tls" as_root; else copy_certificates "$here/node$1.tls"; fi
+}
+
+renew_certificates() { # ID
+  [ -n "$received" ] || fail "renew needs --certs NAME"
+  find_java
+  check_settings "$1" "$here/node.jar" "$here/node$1.yaml"
+  install_certificates "$1" "$(runner_of "$1")"
+  say "node $1 has its new certificate"
+}
+
 # ---------------------------------------------------------------------------------------------- commands
 
 install_node() { # ID RUNNER
@@ -121,7 +172,7 @@ install_node() { # ID RUNNER
     settings_to_install "$1" "$runner"
     printf 'dataDir: "%s"\n' "$data"
   } > "$here/node$1.yaml.new"
-  "$java" -jar "$here/node.jar.new" --conf "$here/node$1.yaml.new" --check > /dev/null
+  check_settings "$1" "$here/node.jar.new" "$here/node$1.yaml.new"
   # Newer JVMs warn about sun.misc.Unsafe, which Netty and Chronicle use. Older JVMs refuse the flag that turns the warning off.
   jvm="$(cat "$here/jvm_options")"
   if "$java" --sun-misc-unsafe-memory-access=allow -version > /dev/null 2>&1; then
@@ -134,6 +185,7 @@ install_node() { # ID RUNNER
   mv -f "$here/kv.jar.new" "$here/kv.jar"
   mv -f "$here/node$1.yaml.new" "$here/node$1.yaml"
   if [ "$runner" = systemd ]; then install_unit "$1"; fi
+  [ -z "$received" ] || install_certificates "$1" "$runner"
   printf '%s\n' "$runner" > "$here/node$1.runner"
 }
 
@@ -255,7 +307,7 @@ remove_node() { # ID
   else
     stop_node "$1"
     if [ "$(runner_of "$1")" = systemd ]; then
-      as_root rm -rf "${var:?}/logs_node_$1" "$var/joining_node_$1.txt" "$etc/node$1.yaml" "$etc/node$1.env"
+      as_root rm -rf "${var:?}/logs_node_$1" "$var/joining_node_$1.txt" "$etc/node$1".{yaml,env,tls}
       if [ -z "$(find "$etc" -name '*.yaml')" ]; then
         as_root rm -rf "$opt" "$etc" "$unit"
         as_root systemctl daemon-reload
@@ -278,6 +330,7 @@ find_kv() { # CLUSTER: sets $kv to the command
   read -r -a kv_jvm <<< "$jvm_options"
   [ -f "$here/kv.jar" ] || fail "no node is installed on $(hostname)"
   kv=("$java" "${kv_jvm[@]}" -jar "$here/kv.jar" --cluster "$1")
+  [ -z "$received" ] || export TENURE_CA="$received/ca.pem" TENURE_CERT="$certificate" TENURE_KEY="$key" TENURE_TOKEN_FILE=""
 }
 
 status() { # CLUSTER SECONDS
@@ -303,25 +356,31 @@ rejoined() { # ID SECONDS
   fi
 }
 
+if [ "${1:-}" = --certs ] && [ $# -ge 3 ]; then
+  receive_certificates "$2"
+  shift 2
+fi
+
 case "${1:-}:$#" in
   status:3 | healthy:3 | rejoined:3) "$@" ;;
   kv:[3-9] | kv:[1-9][0-9])
     find_kv "$2"
-    exec "${kv[@]}" "${@:3}"
+    "${kv[@]}" "${@:3}"
     ;;
   leader:4)
     healthy "${@:2}"
     printf '%s\n' "$leader" "$table"
     ;;
-  deploy:3 | upgrade:2 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
+  deploy:3 | upgrade:2 | renew:2 | start:2 | stop:2 | kill:2 | pause:2 | resume:2 | remove:2 | running:2)
     case "$2" in '' | *[!0-9]*) fail "'$2' is not a node ID" ;; esac
-    case "$1" in upgrade | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
+    case "$1" in upgrade | renew | start | stop | kill | pause | resume) runner_of "$2" > /dev/null ;; esac
     case "$1" in
       deploy | upgrade)
         install_node "$2" "${3:-$(runner_of "$2")}"
         if is_running "$2"; then stop_node "$2"; fi
         start_node "$2"
         ;;
+      renew) renew_certificates "$2" ;;
       start) start_node "$2" ;;
       stop) stop_node "$2" ;;
       kill) kill_node "$2" ;;

@@ -7,6 +7,7 @@ import io.tenure.bench.readme.Readme;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +70,7 @@ final class GcpClusterIT {
                 .containsExactly(
                         "deploy/gcp/cluster.sh make --dry-run",
                         "deploy/gcp/cluster.sh make",
-                        "deploy/gcp/cluster.sh deploy",
+                        "deploy/gcp/cluster.sh deploy --secure",
                         "deploy/gcp/cluster.sh check",
                         "deploy/gcp/cluster.sh delete");
         assertThat(run(lines.get(0))).contains("gcloud compute networks create tenure ");
@@ -77,8 +78,12 @@ final class GcpClusterIT {
 
         assertThat(run(lines.get(1))).contains("2 asia-northeast1 127.0.0.1 tenure-2");
         String table = run(lines.get(2) + " --jvm '-Xmx128m -XX:TieredStopAtLevel=1'");
-        assertThat(table).contains("node 2 started (systemd)", "LEADER").doesNotContain("UNREACHABLE");
+        assertThat(table)
+                .contains("node 2 started (systemd)", "LEADER", "The cluster is secured.")
+                .doesNotContain("UNREACHABLE", "warning", "PRIVATE KEY");
         machinesAreAsTheyShouldBe();
+        eachMachineHasOnlyItsOwnKey();
+        renewCertificatesAndAddAUser();
         assertThat(run(lines.get(3))).contains("LEADER").doesNotContain("UNREACHABLE");
         assertThat(hosts.good("ssh -F tenure-gcp/ssh_config tenure-1 'echo in $TENURE_PREFIX'", environment))
                 .endsWith("in " + hosts.all().get(1).root() + "\n");
@@ -104,8 +109,39 @@ final class GcpClusterIT {
         Path environmentFile = hosts.all().get(0).root().resolve("etc/tenure/node0.env");
         String before = Files.readString(environmentFile);
         assertThat(run("deploy/gcp/cluster.sh upgrade"))
-                .contains("node 0 stopped", "node 2 stopped", "node 3 stopped", "LEADER");
+                .contains(
+                        "node 0 stopped",
+                        "node 2 stopped",
+                        "node 3 stopped",
+                        "LEADER",
+                        "security stage: require on nodes 0, 2, 3");
         assertThat(environmentFile).hasContent(before);
+    }
+
+    private void eachMachineHasOnlyItsOwnKey() throws Exception {
+        for (int i = 0; i < LoopbackHosts.COUNT; i++) {
+            LoopbackHost host = hosts.all().get(i);
+            Path key = keyOn(i);
+            assertThat(hosts.good("grep -rlI 'PRIVATE KEY' " + host.root() + " " + host.home(), Map.of()))
+                    .isEqualTo(key + "\n");
+            assertThat(key).hasSameTextualContentAs(scratch.resolve("tenure-gcp/certs/127.0.0.1.key"));
+            assertThat(Files.getPosixFilePermissions(key)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            assertThat(host.root().resolve("owners")).hasContent("tenure: " + key + ".new");
+        }
+    }
+
+    private Path keyOn(int id) {
+        return hosts.all().get(id).root().resolve("etc/tenure/node" + id + ".tls/node.key");
+    }
+
+    private void renewCertificatesAndAddAUser() throws Exception {
+        String oldKey = Files.readString(keyOn(2));
+        assertThat(run("deploy/gcp/cluster.sh renew-certs"))
+                .contains("node 2 has its new certificate")
+                .doesNotContain("stopped");
+        assertThat(keyOn(2)).content().contains("PRIVATE KEY").isNotEqualTo(oldKey);
+        assertThat(hosts.good("$repo/deploy/gcp/cluster.sh kv -- user add alice --write app/", environment))
+                .containsPattern("[0-9a-f]{64}");
     }
 
     private void machinesAreAsTheyShouldBe() {

@@ -129,6 +129,18 @@ final class GcpScriptsTest {
     }
 
     @Test
+    void theOptionSecureOfMakeAppliesToTheFirstDeployment() throws Exception {
+        good("make --project p-12345 --regions us-east1,europe-west1 --secure");
+        assertThat(good("deploy --dry-run"))
+                .containsSubsequence(
+                        " certs --out tenure-gcp/certs --realm tenure --nodes 10.70.0.2,10.70.1.2\n",
+                        "tar -chf - -C tenure-gcp/certs ca.pem 10.70.1.2.pem 10.70.1.2.key | ssh ",
+                        "node.sh --certs root status ")
+                .doesNotContain("warning", "ca.key");
+        assertThat(scratch.resolve("tenure-gcp/certs")).doesNotExist();
+    }
+
+    @Test
     void armMachinesGetAnArmImage() throws Exception {
         good("make --project p-12345 --machine-type t2a-standard-2 --zones us-central1-a");
         assertThat(calls("instances create")).singleElement().asString().contains(" --image-family=debian-12-arm64 ");
@@ -218,7 +230,7 @@ final class GcpScriptsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fly: the command must be make, deploy, upgrade, check, start, stop, delete, add-node, remove-node or replace-node, not 'fly'",
+                "fly: the command must be make, deploy, upgrade, check, start, stop, delete, kv, renew-certs, add-node, remove-node or replace-node, not 'fly'",
                 "make --disk-size: --disk-size needs a value",
                 "make --disk-size 5: --disk-size must be a number from 10 to 65536, not '5'",
                 "make --regions mars: 'mars' is neither a region such as us-east1 nor one of gcp3, gcp3us, gcp5",
@@ -226,6 +238,9 @@ final class GcpScriptsTest {
                 "make --project 1: '1' is not a valid project ID",
                 "make --regions gcp3 --zones us-east1-b: use --regions or --zones, not both",
                 "start --redis: only make and deploy open and close the Redis and HTTP ports",
+                "add-node 3 --secure: add-node cannot secure a cluster, and there are no certificates in tenure-gcp/certs."
+                        + " Run deploy --secure first.",
+                "check -- status: only the command kv takes arguments after --",
                 "make --fast: unknown argument: --fast",
                 "make: no project is selected; use --project ID, or run gcloud config set project ID",
                 "make --project p-12345 --machine-type e2-medium: machine type e2-medium: E2 machines cannot be stopped for maintenance"

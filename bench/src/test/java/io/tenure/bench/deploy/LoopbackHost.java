@@ -81,6 +81,7 @@ final class LoopbackHost implements AutoCloseable {
         provide("systemctl", "exec " + Readme.ROOT.resolve("deploy/ssh/test/systemctl") + " \"$@\"");
         provide("journalctl", "cat \"$TENURE_PREFIX/run/systemd/system/$2.journal\"");
         provide("useradd", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/users\"");
+        provide("chown", "printf '%s\\n' \"$*\" >> \"$TENURE_PREFIX/owners\"");
         provide("sudo", "[ \"$1\" = -n ]\nshift\nexec \"$@\"");
     }
 

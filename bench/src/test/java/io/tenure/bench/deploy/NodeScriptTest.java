@@ -75,7 +75,8 @@ final class NodeScriptTest {
                 case "$*" in *status) echo 'cluster test
                 NODE  ADDRESS  ROLE         TERM  LEADER  LEASE LEFT  LAST  COMMIT  MEMORY MIB
                 0     host:1   LEADER       1     0       200 ms      11    10      0 of 16
-                1     host:2   %-11s  1     %-6s  -           11    %-6s  0 of 16' ;; esac
+                1     host:2   %-11s  1     %-6s  -           11    %-6s  0 of 16
+                security stage: require on nodes 0, 1' ;; esac
                 """.formatted(role, leader, commit));
         Shell checked = Shell.run(
                 scratch,
@@ -83,6 +84,26 @@ final class NodeScriptTest {
                 Map.of("JAVA_HOME", scratch.resolve("host").toString()),
                 List.of("bash", "-c", "bash " + folder.resolve("node.sh") + " " + command));
         assertThat(checked.exitCode()).as(checked.output()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void kvGetsTheRootKeyOnlyWhileItRuns() throws Exception {
+        Files.writeString(folder.resolve("kv.jar"), "");
+        host.provide(
+                "java",
+                JAVA + "\ncase \"$*\" in *members) cat \"$TENURE_KEY\"; dirname \"$TENURE_KEY\"; exit 3 ;; esac");
+        Shell failed = Shell.run(
+                scratch,
+                scratch.resolve("out"),
+                Map.of("JAVA_HOME", scratch.resolve("host").toString()),
+                List.of(
+                        "bash",
+                        "-c",
+                        "echo secret > root.key; tar -cf - root.key | bash " + folder.resolve("node.sh")
+                                + " --certs root kv host:1 members"));
+        assertThat(failed.exitCode()).isEqualTo(3);
+        assertThat(failed.output()).startsWith("secret\n/");
+        assertThat(Path.of(failed.output().lines().toList().get(1))).doesNotExist();
     }
 
     @Test

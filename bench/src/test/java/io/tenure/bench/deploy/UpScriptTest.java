@@ -190,6 +190,35 @@ final class UpScriptTest {
         assertThat(settings).hasContent(own);
     }
 
+    @Test
+    void aSecuredDirectoryNeverStartsWithoutTls() throws Exception {
+        taken.close();
+        provide("java", """
+                case "$*" in
+                  *-version) ;;
+                  *" certs "*) mkdir -p SCRATCH/data/certs; touch SCRATCH/data/certs/root.key ;;
+                  *) exit 1 ;;
+                esac
+                """.replace("SCRATCH", scratch.toString()));
+        environment.put("JAVA_HOME", scratch.toString());
+        Path settings = scratch.resolve("data/node0.yaml");
+        up("--nodes 1");
+        String unsecured = Files.readString(settings);
+        assertThat(up("--nodes 1 --secure").output()).doesNotContain("old file");
+        String secured = Files.readString(settings);
+        assertThat(secured).startsWith(unsecured + "security: {");
+
+        for (Path lost : List.of(settings, scratch.resolve("data/env.sh"))) {
+            Files.delete(lost);
+            up("--nodes 1");
+            assertThat(settings).as("without %s", lost).hasContent(secured);
+        }
+        Files.writeString(settings, unsecured.substring(unsecured.indexOf('\n') + 1));
+        assertThat(up("--nodes 1").output())
+                .contains("has your own settings, without TLS")
+                .doesNotContain("exited");
+    }
+
     /** Whose output can't be written, or whose last question for the status fails once. */
     @ParameterizedTest
     @CsvSource({"'', 0", "' > /dev/full', 1"})

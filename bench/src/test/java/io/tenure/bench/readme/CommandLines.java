@@ -16,7 +16,9 @@ final class CommandLines {
     /** Programs that are not ours. */
     private static final Set<String> FOREIGN = Set.of(
             "cd",
+            "export",
             "git",
+            "install",
             "mvn",
             "grep",
             "cmp",
