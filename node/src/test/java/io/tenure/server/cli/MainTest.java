@@ -55,6 +55,25 @@ final class MainTest {
         Files.writeString(conf, BadSettings.GOOD);
     }
 
+    @Test
+    void certsListsItsFilesAndPrintsAnErrorAsOneLine() {
+        String out = folder.resolve("certs").toString();
+        StringWriter printed = new StringWriter();
+        CommandLine line = Main.commandLine(TenureNode::start)
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed));
+        assertThat(line.execute("certs", "--out", out, "--nodes", "db1")).isEqualTo(Main.REFUSED);
+        assertThat(printed.toString())
+                .startsWith("node.jar: --realm is missing")
+                .hasLineCount(1);
+        assertThat(line.execute(
+                        "certs", "--out", out, "--realm", "prod", "--nodes", "db1", "--extra-names", "lb, 10.0.0.1"))
+                .isZero();
+        assertThat(printed.toString())
+                .contains("created ca.pem and ca.key: CA of realm prod, valid until ")
+                .contains("created db1.pem and db1.key: node at db1, lb, 10.0.0.1, valid until ");
+    }
+
     @TestFactory
     Stream<DynamicTest> badCommandLinesAreRefused() {
         String missing = folder.resolve("no.yaml").toString();
