@@ -32,7 +32,7 @@ final class HttpAvailabilityTest {
     private HttpPort http;
     private int port;
 
-    private static final class Starting implements NodeView {
+    static final class Starting implements NodeView {
         @Override
         public Optional<ReplicaBridge> serving() {
             return Optional.empty();

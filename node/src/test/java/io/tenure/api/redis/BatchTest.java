@@ -117,4 +117,22 @@ final class BatchTest {
                 .hasMessage("TRYAGAIN a node is slow or unreachable; why");
         assertThat(Failures.of(Planning.session(false, -1), timeout)).hasMessage("CLUSTERDOWN no leader; why");
     }
+
+    /** The node that serves a batch may know of a change of rights that this node has not applied yet. */
+    @Test
+    void aDeniedBatchIsSplitUnlessAnEarlierAttemptMayHaveSucceeded() throws ProtocolException {
+        Session session = Planning.session(false);
+        Batch batch = new Batch(session);
+        for (String command : List.of("incr a", "incr b")) {
+            batch.add((Plan)
+                    Planning.plan(session, new Request(InlineWords.of(command).toArray(byte[][]::new))));
+        }
+        Result denied = failed(Result.Failure.NOT_DONE, Outcome.DENIED);
+        Result deniedAfterRetry = failed(Result.Failure.UNKNOWN, Outcome.DENIED);
+        assertThat(batch.mustBeSplit(denied)).isTrue();
+        assertThat(batch.mustBeSplit(deniedAfterRetry)).isFalse();
+        assertThat(answers(denied, "incr a")).containsExactly("-NOPERM No permissions to access a key: why");
+        assertThat(answers(deniedAfterRetry, "incr a").get(0)).startsWith("-UNKNOWN ");
+        assertThat(answers(deniedAfterRetry, "ttl a").get(0)).startsWith("-NOPERM ");
+    }
 }

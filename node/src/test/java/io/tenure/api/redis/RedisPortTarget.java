@@ -14,6 +14,7 @@ import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.resp.RequestReader;
 import io.tenure.fuzz.Choices;
 import io.tenure.protocol.proto.StepReply;
+import io.tenure.security.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Bytes on a connection of a Redis client: the first says which listener it is, the second in pieces of what size they come. The
- * same commands are read however they are cut; each gets a plan; and no error is more than a line.
+ * same commands are read however they are cut; each gets a plan; no error is more than a line; and a client without an
+ * identity is refused.
  */
 public final class RedisPortTarget {
     /** Jobs that need no node. */
@@ -49,6 +51,21 @@ public final class RedisPortTarget {
             if (reply instanceof Reply.Failure
                     && (text.indexOf('\n') != text.length() - 1 || text.indexOf('\r') != text.length() - 2)) {
                 throw new AssertionError("an error of several lines: " + text);
+            }
+        }
+        assertStrangerIsRefused(requests);
+    }
+
+    private static void assertStrangerIsRefused(List<Request> requests) {
+        Session stranger = Planning.session(false);
+        stranger.login().attach(() -> Identity.NOBODY, () -> {});
+        for (Request request : requests) {
+            Task task = Planning.plan(stranger, request);
+            boolean isRefused = task instanceof Plan plan
+                    && !plan.needsData()
+                    && Planning.written(plan.reply(Results.NONE), false).startsWith("-NOAUTH ");
+            if (!isRefused && !Set.of("auth", "hello", "reset", "quit").contains(request.word(0))) {
+                throw new AssertionError("a stranger may send " + request.shown(0));
             }
         }
     }
