@@ -28,6 +28,7 @@ final class CommandLines {
             "redis-cli",
             "cp",
             "docker",
+            "keytool",
             "ln",
             "mkdir",
             "systemctl",
