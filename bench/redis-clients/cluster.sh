@@ -1,11 +1,13 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# A cluster of three on loopback, for the scripts that run Redis' clients and tests against it. Sourced; the caller sets `me`, `root`
-# and, to use a jar as it is, `jar`. Everything lives in the folder `work`, and ends with the caller.
+# A cluster on loopback, of three nodes unless `node_ids` is shortened, for the scripts that run Redis' clients and tests against it.
+# Sourced; the caller sets `me`, `root` and, to use a jar as it is, `jar`. Everything lives in `work`, and ends with the caller.
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 small_jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m)
+node_ids=(0 1 2)
 node_pids=()
+client_ports=()
 plain_ports=()
 cluster_ports=()
 http_ports=()
@@ -101,14 +103,15 @@ start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
   local ports id member
   read -r -a ports <<< "$(free_ports 15)"
   [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from 21000 to 21999 are free"
+  client_ports=("${ports[@]:3:3}")
   plain_ports=("${ports[@]:6:3}")
   cluster_ports=("${ports[@]:9:3}")
   http_ports=("${ports[@]:12:3}")
-  for id in 0 1 2; do
+  for id in "${node_ids[@]}"; do
     {
       printf '%s\n' "nodeId: $id" "clusterId: redis" "dataDir: \"$work/data\"" "profile: $1" "${@:3}" "members:"
-      for member in 0 1 2; do
-        echo "  - {id: $member, peer: \"127.0.0.1:${ports[member]}\", client: \"127.0.0.1:${ports[member + 3]}\"}"
+      for member in "${node_ids[@]}"; do
+        echo "  - {id: $member, peer: \"127.0.0.1:${ports[member]}\", client: \"127.0.0.1:${client_ports[member]}\"}"
       done
       echo "redis: {port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2}"
       echo "http: {port: ${http_ports[id]}}"
@@ -116,7 +119,7 @@ start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
     "$java" "${small_jvm[@]}" -jar "$jar" --conf "$work/node$id.yaml" > "$work/node$id.log" 2>&1 &
     node_pids[id]=$!
   done
-  for id in 0 1 2; do
+  for id in "${node_ids[@]}"; do
     await 60 is_ready "$id" || give_up "node $id is not ready after 60 s: $(tail -n 5 "$work/node$id.log")"
   done
   await 30 find_leader || give_up "there is no leader after 30 s"
