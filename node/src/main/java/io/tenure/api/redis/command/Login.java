@@ -10,6 +10,7 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import io.tenure.security.Refusal;
 import io.tenure.transport.ChannelSecurity;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Who is on one Redis connection: the identity of its certificate, or that of the token in its last successful AUTH. */
@@ -156,7 +157,7 @@ public final class Login {
 
     /** Returns the error for a command that is not allowed, or null. {@code command} must not quote the client. */
     CommandException refusal(String command, Needs needs) {
-        Refusal refusal = access.check(caller, command, needs);
+        Refusal refusal = may(needs) ? null : access.check(caller, command.toUpperCase(Locale.ROOT), needs);
         if (refusal == null) {
             return null;
         }
