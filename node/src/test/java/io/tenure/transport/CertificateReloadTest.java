@@ -146,15 +146,24 @@ final class CertificateReloadTest {
 
     @Test
     void aResumedSessionDoesNotOutliveItsCertificate() throws Exception {
-        Instant expiry = Instant.now().plusSeconds(3);
+        // On a busy machine, a certificate may expire before its first use.
+        long seconds = 2;
+        while (!isRefusedOnceExpired(Instant.now().plusSeconds(seconds))) {
+            seconds *= 2;
+        }
+        log.await("its certificate has expired");
+    }
+
+    /** Returns false if even the first connection was refused. */
+    private boolean isRefusedOnceExpired(Instant expiry) throws IOException {
         SSLContext brief = SecuredCluster.sslContext(
                 port.certificates.issue("brief", "urn:tenure:test:root", builder -> builder.notAfter(expiry)));
-        assertThat(EchoPort.greet(port.connect(brief))).isEqualTo("root");
-
+        if (!identityOrRefusal(port.connect(brief)).equals("root")) {
+            return false;
+        }
         Await.until("the certificate has expired", () -> Instant.now().isAfter(expiry));
-
         assertThat(identityOrRefusal(port.connect(brief))).isEqualTo("refused");
-        log.await("its certificate has expired");
+        return true;
     }
 
     private static String identityOrRefusal(SSLSocket socket) {

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.SocketChannel;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
 import io.tenure.server.SecuredCluster;
@@ -309,7 +310,11 @@ final class SecuredListenerTest {
         SSLSocket socket = port.connect(port.certificates.root());
         EchoPort.greet(socket);
         Channel channel = port.served.take();
-        byte[] sent = new byte[24 << 20];
+        int bufferBytes = 128 << 10;
+        socket.setSendBufferSize(bufferBytes);
+        socket.setReceiveBufferSize(bufferBytes);
+        ((SocketChannel) channel).config().setSendBufferSize(bufferBytes).setReceiveBufferSize(bufferBytes);
+        byte[] sent = new byte[4 << 20];
         new Random(1).nextBytes(sent);
 
         CompletableFuture<Void> writing = CompletableFuture.runAsync(
