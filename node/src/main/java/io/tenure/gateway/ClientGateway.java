@@ -219,7 +219,13 @@ public final class ClientGateway implements Stage {
 
     private boolean deny(Client client, long id, Refusal refusal) {
         if (refusal != null) {
-            respond(client, responses.denied(id, refusal.reason()));
+            // A node that is cut off may not know a user's newest rights, so the client must ask another one.
+            boolean mayBeOutdated = gate.usersVersion() != Users.ANY_VERSION && !leads() && !isCurrent();
+            respond(
+                    client,
+                    mayBeOutdated
+                            ? responses.deniedOnOldData(id, refusal.reason())
+                            : responses.denied(id, refusal.reason()));
         }
         return refusal != null;
     }
@@ -422,11 +428,7 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(
-                    client,
-                    request.getId(),
-                    ticket,
-                    ring.offerUsersVersion(gate.usersVersion()) && ring.offer(ticket, request));
+            handOver(client, request.getId(), ticket, ring.offerTransaction(ticket, request, gate.usersVersion()));
         }
     }
 
@@ -487,7 +489,7 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, id, Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(client, id, ticket, ring.offerUsersVersion(gate.usersVersion()) && ring.offerWrite(ticket, write));
+            handOver(client, id, ticket, ring.offerWrite(ticket, write, gate.usersVersion()));
         }
     }
 

@@ -114,7 +114,7 @@ public final class ClientRing {
     }
 
     /** Notes which version of the users has admitted the next writes; false if the ring is full. */
-    boolean offerUsersVersion(long version) {
+    private boolean offerUsersVersion(long version) {
         if (version == offeredUsersVersion) {
             return true;
         }
@@ -131,6 +131,11 @@ public final class ClientRing {
     /** The version of the users that has admitted the write that was last taken out. Consumer's thread. */
     public long usersVersion() {
         return usersVersion;
+    }
+
+    /** Puts in a write that this version of the users has admitted; false if the ring is full. */
+    boolean offerWrite(long ticket, Write write, long admittedBy) {
+        return offerUsersVersion(admittedBy) && offerWrite(ticket, write);
     }
 
     /** Puts a write in; false if the ring is full. */
@@ -188,6 +193,11 @@ public final class ClientRing {
         parsed.add(new Parsed(ticket, request, bytes));
         ring.commit(at);
         return true;
+    }
+
+    /** Puts in a transaction that this version of the users has admitted; false if there is no room. */
+    boolean offerTransaction(long ticket, ClientRequest request, long admittedBy) {
+        return offerUsersVersion(admittedBy) && offer(ticket, request);
     }
 
     /** Only who answers from what it has applied needs an index. */

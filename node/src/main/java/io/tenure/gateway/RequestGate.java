@@ -1,6 +1,7 @@
 package io.tenure.gateway;
 
 import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.UsersRequest;
 import io.tenure.security.Access;
@@ -44,6 +45,7 @@ final class RequestGate {
             return check(connection, action, Needs.of(request));
         }
         if (connection.identity().kind() != Identity.Kind.NODE) {
+            usersVersion = Users.ANY_VERSION;
             access.audit().refused(connection, action, NOT_A_NODE.reason());
             return NOT_A_NODE;
         }
@@ -85,7 +87,8 @@ final class RequestGate {
 
     /** Whether a connection may write under this session ID. If not, that is recorded. */
     boolean mayUse(Caller connection, long session) {
-        if (connection.identity().kind() != Identity.Kind.USER) {
+        Identity.Kind kind = connection.identity().kind();
+        if (kind != Identity.Kind.USER && kind != Identity.Kind.MONITOR) {
             return true;
         }
         int owner = SessionIds.ownerOf(session);
@@ -126,9 +129,17 @@ final class RequestGate {
     private static String describe(MembersRequest request) {
         return "MEMBERS"
                 + (request.hasJoin() ? " join " + request.getJoin().getPeerAddress() : "")
-                + (request.hasUpdate() ? " update " + request.getUpdate().getNodeId() : "")
+                + (request.hasUpdate() ? describe(request.getUpdate()) : "")
                 + (request.getAddCount() > 0 ? " add " + request.getAddList() : "")
                 + (request.getRemoveCount() > 0 ? " remove " + request.getRemoveList() : "");
+    }
+
+    private static String describe(MemberUpdate update) {
+        return " update " + update.getNodeId()
+                + (update.hasPeerAddress() ? " peer=" + update.getPeerAddress() : "")
+                + (update.hasClientAddress() ? " client=" + update.getClientAddress() : "")
+                + (update.hasRegion() ? " region=" + update.getRegion() : "")
+                + (update.hasPriority() ? " priority=" + update.getPriority() : "");
     }
 
     private static String describe(UsersRequest request) {

@@ -120,6 +120,13 @@ final class Responses {
         return notDone(requestId, Outcome.DENIED, reason);
     }
 
+    ClientReply deniedOnOldData(long requestId, String reason) {
+        return notDone(
+                requestId,
+                Outcome.NOT_LEADER,
+                "it has not been in sync with a leader recently, and as far as it knows, " + reason);
+    }
+
     ClientReply foreignSession(long requestId) {
         return notDone(requestId, Outcome.SESSION_EXPIRED, "the session belongs to another caller");
     }

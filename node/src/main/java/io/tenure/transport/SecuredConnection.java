@@ -144,6 +144,13 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
             }
             held.add(bytes);
             heldBytes += bytes.capacity();
+            if (!isAuthenticated
+                    && held.stream().mapToLong(ByteBuf::readableBytes).sum() > allowedBytes) {
+                // At once, because the event loop may otherwise read many more buffers before it reports the end of the
+                // read.
+                onOverAllowance();
+                channel.config().setAutoRead(false);
+            }
         }
     }
 
@@ -237,9 +244,8 @@ final class SecuredConnection extends ChannelInboundHandlerAdapter implements Ch
     private boolean authenticates(Identity found) {
         return switch (port.rules().kind()) {
             case PEERS -> found.equals(Identity.NODE) || found.equals(Identity.PLAINTEXT);
-            case CLIENTS -> !found.isAnonymous();
-            // The certificate of a removed user stays valid, and this port finds that out only with a request.
-            case HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
+            // The certificate of a removed user stays valid, so the port must first find the user.
+            case CLIENTS, HTTP -> !found.isAnonymous() && found.kind() != Identity.Kind.USER;
         };
     }
 

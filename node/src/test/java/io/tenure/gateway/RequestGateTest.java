@@ -22,6 +22,7 @@ import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
@@ -225,6 +226,39 @@ final class RequestGateTest {
 
         ask(identityOf(WRITER), set(sessionOf(2)));
         assertThat(node.drainRing()).hasSize(1);
+    }
+
+    @Test
+    void theMonitorCertificateUsesNoSessionEvenForAnEmptyTransaction() {
+        assertThat(ask(Identity.MONITOR, transaction()).getOutcome()).isEqualTo(Outcome.SESSION_EXPIRED);
+        assertThat(node.ring.isEmpty()).isTrue();
+    }
+
+    @Test
+    void aFollowerThatIsCutOffSendsAUserElsewhereInsteadOfDenyingIt() {
+        node.follow(4, -1);
+        ClientReply reply = ask(identityOf(READER), set(1));
+        assertThat(reply.getOutcome()).isEqualTo(Outcome.NOT_LEADER);
+        assertThat(reply.getReason()).contains("may not write");
+        assertThat(node.ring.isEmpty()).isTrue();
+    }
+
+    @Test
+    void twoUpdatesOfOneMemberAreBothAudited() {
+        ClientGateway.Client client = connect(Identity.ROOT);
+        for (int priority : new int[] {1, 2}) {
+            node.gateway.onRequest(
+                    client,
+                    request()
+                            .setMembers(MembersRequest.newBuilder()
+                                    .setUpdate(MemberUpdate.newBuilder()
+                                            .setNodeId(1)
+                                            .setPriority(priority)))
+                            .build());
+        }
+        assertThat(node.audit.lines)
+                .containsExactly(
+                        "allowed root MEMBERS update 1 priority=1", "allowed root MEMBERS update 1 priority=2");
     }
 
     @Test

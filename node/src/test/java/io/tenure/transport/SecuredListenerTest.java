@@ -272,6 +272,19 @@ final class SecuredListenerTest {
     }
 
     @Test
+    void theCertificateOfAUserKeepsNoPlaceUntilThePortHasFoundTheUser() throws Exception {
+        port = new EchoPort(folder, false, PortRules.Kind.CLIENTS, 3, Long.MAX_VALUE).runHandshakes();
+        SSLSocket removed = port.connect(port.certificates.user("removed"));
+        EchoPort.greet(removed);
+
+        for (int i = 0; i < 5; i++) {
+            port.plaintext();
+        }
+
+        log.await("closed connection " + removed.getLocalSocketAddress());
+    }
+
+    @Test
     void onThePeerPortOnlyANodeKeepsItsPlace() throws Exception {
         port = new EchoPort(folder, false, PortRules.Kind.PEERS, 3, 0).runHandshakes();
         SSLSocket node = port.connect(port.files);

@@ -137,10 +137,12 @@ public final class NodeTls {
 
     /** The memory that TLS holds for a connection, apart from unsent bytes. Call it on the connection's event loop. */
     public static long heldBytes(Channel channel) {
-        ChannelHandler first = channel.pipeline().first();
-        return first instanceof TlsRecords records
-                ? ENGINE_BYTES + records.bufferBytes()
-                : first instanceof TlsHandshake handshake ? ENGINE_BYTES + handshake.bufferBytes() : 0;
+        TlsRecords records = channel.pipeline().get(TlsRecords.class);
+        if (records != null) {
+            return ENGINE_BYTES + records.bufferBytes();
+        }
+        TlsHandshake handshake = channel.pipeline().get(TlsHandshake.class);
+        return handshake == null ? 0 : ENGINE_BYTES + handshake.bufferBytes();
     }
 
     /** Counts a client that has connected without TLS, until it disconnects. */

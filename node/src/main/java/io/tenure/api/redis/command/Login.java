@@ -63,6 +63,9 @@ public final class Login {
                 throw new CommandException(isCurrent ? "NOAUTH " + refusal.reason() : "TRYAGAIN " + CatchUp.FAILED);
             }
             become(identity);
+            if (!identity.isAnonymous()) {
+                security.onAuthenticated();
+            }
         });
     }
 
