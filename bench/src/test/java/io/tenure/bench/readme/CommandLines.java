@@ -35,8 +35,8 @@ final class CommandLines {
             "tar",
             "useradd");
 
-    /** Folders that exist once a cluster has run. */
-    private static final Pattern DATA = Pattern.compile("(assignment|data)/");
+    /** Folders that exist once a cluster has been set up, and the prefix of the keys in examples. */
+    private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app)/");
 
     private final Path scratch;
     private final String java;
