@@ -14,7 +14,8 @@ public final class MemberCodec {
                 .setClientAddress(member.clientAddress())
                 .setPeerAddress(member.peerAddress())
                 .setRegion(member.region())
-                .setPriority(member.priority());
+                .setPriority(member.priority())
+                .setReadLease(member.holdsReadLease());
     }
 
     public static io.tenure.protocol.proto.MemberHealth encode(io.tenure.raft.MemberHealth health) {
@@ -24,6 +25,7 @@ public final class MemberCodec {
                 .setLastHeardMillis(millis(health.lastHeardNanos()))
                 .setSnapshotStoredBytes(health.snapshotStoredBytes())
                 .setSnapshotTotalBytes(health.snapshotTotalBytes())
+                .setReadLeaseLeftMillis(Math.max(0, millis(health.readLeaseLeftNanos())))
                 .build();
     }
 

@@ -65,9 +65,10 @@ public record Settings(
      *
      * @param region null if it is not set
      * @param priority among the members that could lead, one with the highest priority is preferred
+     * @param readLease whether the first leader switches its read lease on
      */
-    public record Member(int id, HostPort peer, HostPort client, String region, int priority) {
-        /** The same member as a configuration lists it. */
+    public record Member(int id, HostPort peer, HostPort client, String region, int priority, boolean readLease) {
+        /** The same member as the founding configuration lists it. It has no read lease, because only the log can give one. */
         public io.tenure.raft.Member asVoter() {
             return new io.tenure.raft.Member(
                     id,
@@ -83,7 +84,7 @@ public record Settings(
         private String summary() {
             String place = region == null ? "" : " (" + region + ")";
             return "  node " + id + place + ": peers " + peer + ", clients " + client
-                    + (priority == 0 ? "" : ", priority " + priority) + "\n";
+                    + (priority == 0 ? "" : ", priority " + priority) + (readLease ? ", read lease" : "") + "\n";
         }
     }
 

@@ -65,13 +65,14 @@ final class SettingsParser {
         Member listed = members.stream()
                 .filter(each -> each.id() == nodeId)
                 .findAny()
-                .orElse(new Member(nodeId, null, null, null, 0));
+                .orElse(new Member(nodeId, null, null, null, 0, false));
         Member self = new Member(
                 nodeId,
                 flags.peer() == null ? listed.peer() : flags.peer(),
                 flags.client() == null ? listed.client() : flags.client(),
                 flags.region() == null ? listed.region() : flags.region().isEmpty() ? null : flags.region(),
-                flags.priority() == null ? listed.priority() : flags.priority());
+                flags.priority() == null ? listed.priority() : flags.priority(),
+                listed.readLease());
         if (self.peer() == null || self.client() == null) {
             throw top.refuse(
                     "members",
@@ -94,6 +95,11 @@ final class SettingsParser {
         double clockDriftMax = top.fraction("clockDriftMax", CLOCK_DRIFT_MAX, "0", "0.2");
         SettingsTiming durations = new SettingsTiming(top, profile, clockDriftMax);
         Timing timing = durations.timing();
+        boolean strictLease = top.bool("strictLease", profile == Profile.ASSIGNMENT);
+        int formatMax = top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST);
+        if (members.stream().anyMatch(Member::readLease)) {
+            refuseObstaclesToReadLeases(strictLease, formatMax);
+        }
         SettingsPorts ports = new SettingsPorts(
                 members.stream().filter(each -> each.id() == nodeId).findAny().orElseThrow());
         Optional<SettingsSecurity> security = SettingsSecurity.read(top, clusterId);
@@ -108,9 +114,9 @@ final class SettingsParser {
                 profile,
                 timing,
                 durations.adaptive(),
-                top.bool("strictLease", profile == Profile.ASSIGNMENT),
+                strictLease,
                 clockDriftMax,
-                top.whole("formatMax", Format.LATEST, Format.FIRST, Format.LATEST),
+                formatMax,
                 top.choice("threading", Threading.SHARED),
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
@@ -128,6 +134,23 @@ final class SettingsParser {
                 top.choice("logLevel", LogLevel.INFO));
     }
 
+    private void refuseObstaclesToReadLeases(boolean strictLease, int formatMax) {
+        if (strictLease) {
+            throw top.refuse(
+                    "strictLease",
+                    "true",
+                    "it lets only the leader serve, but a member has readLease: true",
+                    "false, or no readLease");
+        }
+        if (formatMax < Format.THIRD) {
+            throw top.refuse(
+                    "formatMax",
+                    Integer.toString(formatMax),
+                    "a member has readLease: true, which needs format 3",
+                    "3, or no readLease");
+        }
+    }
+
     private List<Member> listedMembers() {
         List<Member> members = new ArrayList<>();
         Map<Integer, String> ids = new HashMap<>();
@@ -138,7 +161,8 @@ final class SettingsParser {
                     item.address("peer"),
                     item.address("client"),
                     item.matching("region", false, SettingsPlacement.REGION, SettingsPlacement.REGION_ALLOWED),
-                    item.whole("priority", 0, 0, SettingsPlacement.PRIORITY_MAX));
+                    item.whole("priority", 0, 0, SettingsPlacement.PRIORITY_MAX),
+                    item.bool("readLease", false));
             refuseRepeat(item, "id", member.id(), ids);
             refuseRepeat(item, "peer", member.peer(), addresses);
             refuseRepeat(item, "client", member.client(), addresses);

@@ -76,6 +76,7 @@ public final class ClientGateway implements Stage {
     private final GatewayLimits limits;
     private final RequestValidator requests;
     private final LeaseRead leaseRead;
+    private final LeaseRead holderRead;
     private final LocalRead localRead;
     private final ReadPrefetch readPrefetch;
     private final ReadPrefetch comparePrefetch;
@@ -136,6 +137,7 @@ public final class ClientGateway implements Stage {
         this.limits = limits;
         this.requests = new RequestValidator(limits);
         this.leaseRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
+        this.holderRead = new LeaseRead(replica.published().readLease::get, replica.store(), clock, KeyHash::of);
         this.localRead =
                 new LocalRead(replica.published().freshness::get, replica.store(), clock, replica.clockDriftMax());
         this.readPrefetch = new ReadPrefetch(replica.store());
@@ -280,6 +282,11 @@ public final class ClientGateway implements Stage {
             respond(client, unlessUsersChanged(gate.usersVersion(), responses.leaseRead(id, shape, leaseRead)));
             return;
         }
+        if (byLease && mode != ReadMode.LEASE && holderRead.read(key)) {
+            meter.onHolderRead(mode);
+            respond(client, unlessUsersChanged(gate.usersVersion(), responses.holderRead(id, shape, holderRead)));
+            return;
+        }
         boolean local = mode == ReadMode.SESSION || mode == ReadMode.BOUNDED;
         long ageMax = mode == ReadMode.BOUNDED ? get.getStalenessMillisMax() : LocalRead.ANY_AGE;
         if (local && localRead.read(key, get.getLeastIndex(), ageMax)) {
@@ -296,7 +303,7 @@ public final class ClientGateway implements Stage {
     }
 
     /**
-     * Reads on the spot for a port of this node that speaks another protocol, by the lease, or else of data that are new enough.
+     * Reads on the spot for a port of this node that speaks another protocol, by the lease or a read lease, or else of data that are new enough.
      *
      * @param leastIndex what older data must hold at least
      * @param ageMillisMax 0 for a linearizable read
@@ -312,15 +319,21 @@ public final class ClientGateway implements Stage {
             return false;
         }
         boolean isByLease = leaseRead.read(key);
-        boolean isRead = isByLease || (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax));
+        boolean isByReadLease = !isByLease && holderRead.read(key);
+        boolean isRead =
+                isByLease || isByReadLease || (ageMillisMax > 0 && localRead.read(key, leastIndex, ageMillisMax));
         if (!isRead || !gate.isCurrent(usersVersion)) {
             return false;
         }
-        found.accept(isByLease ? leaseRead.keyValue() : localRead.keyValue());
+        found.accept(isByLease ? leaseRead.keyValue() : isByReadLease ? holderRead.keyValue() : localRead.keyValue());
         if (leads() && listener.takesNext()) {
             listener.received("GET", new String(key, StandardCharsets.UTF_8), null);
         }
-        meter.onReadAtOnce(ageMillisMax == 0 ? ReadMode.LEASE : ReadMode.BOUNDED);
+        if (isByReadLease) {
+            meter.onHolderRead(ageMillisMax == 0 ? ReadMode.FOLLOWER : ReadMode.BOUNDED);
+        } else {
+            meter.onReadAtOnce(ageMillisMax == 0 ? ReadMode.LEASE : ReadMode.BOUNDED);
+        }
         meter.onDone();
         return true;
     }

@@ -115,7 +115,8 @@ public final class FlightRecorder {
                 .setQueueMicros(TimeUnit.NANOSECONDS.toMicros(flight.queueNanos()))
                 .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(flight.commitNanos()))
                 .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(flight.applyNanos()))
-                .setClosedBy(flight.times.closedBy());
+                .setClosedBy(flight.times.closedBy())
+                .setWaitedForHolder(flight.times.waitedForHolder());
         if (flight.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
             told.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(flight.times.ownForceNanos()));
         }

@@ -19,6 +19,7 @@ public final class GatewayMeter {
 
     private final long[] replies = new long[Outcome.values().length];
     private final long[][] reads = new long[ReadMode.values().length][ReadEnd.values().length];
+    private long holderReads;
     private long sets;
     private long deletes;
     private long transactions;
@@ -43,6 +44,16 @@ public final class GatewayMeter {
 
     void onReadAtOnce(ReadMode mode) {
         reads[mode.getNumber()][place(ReadEnd.AT_ONCE)]++;
+    }
+
+    void onHolderRead(ReadMode mode) {
+        onReadAtOnce(mode);
+        holderReads++;
+    }
+
+    /** Reads of one key that a read lease has allowed on the network thread. */
+    public long holderReads() {
+        return holderReads;
     }
 
     /** Of a request that had a ticket; {@code mode} is null unless it is a read. */

@@ -154,6 +154,12 @@ final class Responses {
         return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
     }
 
+    ClientReply holderRead(long requestId, Tickets.Shape shape, LeaseRead read) {
+        NodeStatus status = status();
+        ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());
+        return withKeyValue(reply.setIndex(read.index()), shape, read.keyValue());
+    }
+
     ClientReply localRead(long requestId, Tickets.Shape shape, LocalRead read) {
         NodeStatus status = status();
         ClientReply.Builder reply = answer(requestId, Outcome.DONE, status.term(), status.leader());

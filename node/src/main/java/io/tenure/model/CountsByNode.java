@@ -9,7 +9,11 @@ public final class CountsByNode {
     private final Map<Integer, LongAdder> counts = new ConcurrentHashMap<>();
 
     public void increment(int node) {
-        counts.computeIfAbsent(node, id -> new LongAdder()).increment();
+        add(node, 1);
+    }
+
+    public void add(int node, long amount) {
+        counts.computeIfAbsent(node, id -> new LongAdder()).add(amount);
     }
 
     public long of(int node) {

@@ -11,6 +11,9 @@ public final class Published {
     /** Null while this replica has no lease. */
     public final AtomicReference<Lease> lease = new AtomicReference<>();
 
+    /** Null unless this replica follows and holds a read lease. */
+    public final AtomicReference<Lease> readLease = new AtomicReference<>();
+
     /** Null until the replica has started. */
     public final AtomicReference<NodeStatus> status = new AtomicReference<>();
 

@@ -196,6 +196,11 @@ public final class Configuration {
         return has(id) && member(id).votes();
     }
 
+    /** Whether the node may hold a read lease by this configuration. Nobody may while the voters change. */
+    public boolean isHolder(int id) {
+        return !isJoint && isVoter(id) && member(id).holdsReadLease();
+    }
+
     /** Whether the node is not a member and can never become one. That is final only if this configuration is committed. */
     public boolean hasRemoved(int id) {
         return !isFounding() && id >= 0 && id < nextId && !has(id);

@@ -39,6 +39,16 @@ final class ConfigurationLog {
         return List.copyOf(inLog.subList(Math.max(0, inLog.size() - 2), inLog.size()));
     }
 
+    /** Whether the committed configuration and all later ones name the node as the holder of a read lease. */
+    boolean isHolderInAll(int id) {
+        for (int i = 0; i < inLog.size(); i++) {
+            if (!inLog.get(i).isHolder(id)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** The voters and learners of these configurations. Of those in force, any may have been elected without this node's knowledge. */
     static SortedSet<Integer> everyone(List<Configuration> configurations) {
         SortedSet<Integer> ids = new TreeSet<>();
@@ -46,12 +56,14 @@ final class ConfigurationLog {
         return ids;
     }
 
-    void onAppend(long index, Entry entry) {
+    /** Returns whether the entry is a configuration. */
+    boolean onAppend(long index, Entry entry) {
         Configuration next = entry.configuration();
         if (next != null) {
             inLog.add(next.at(new EntryId(index, entry.term())));
             view = null;
         }
+        return next != null;
     }
 
     void onTruncate(long fromIndex) {

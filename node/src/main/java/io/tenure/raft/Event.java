@@ -26,7 +26,9 @@ public record Event(Kind kind, int node, long term) {
         /** This leader commits nothing though writes wait, and leaves it to others. */
         COMMITS_NOTHING,
         /** This node holds nothing and knows of no leader, or it rejoins, and not all members have been heard of ({@link Raft#awaitedMembers}). */
-        AWAITS_MEMBERS;
+        AWAITS_MEMBERS,
+        /** The holder of a read lease has delayed a commit for too long, and gets no grants for a while. */
+        HOLDER_SUSPENDED;
 
         /** Whether {@code dump.txt} has words for it. */
         public boolean isStatement() {

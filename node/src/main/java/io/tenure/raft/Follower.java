@@ -110,6 +110,10 @@ final class Follower implements RoleState {
         }
         if (message.echo() != null) {
             node.stamps.onEcho(message.echo(), node.appliedIndex);
+            if (message.echo().grantsReadLease()
+                    && entries.size() == message.entries().size()) {
+                node.readLease.onGrant(message.echo().stamp());
+            }
         }
         return true;
     }

@@ -1,5 +1,7 @@
 package io.tenure.raft;
 
+import io.tenure.raft.lease.Lease;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,7 +14,7 @@ import java.util.Set;
 /**
  * Reads that a node answers without leading (docs/internals/lease.md, 8.3 and 8.5). For a linearizable one it asks the leader for its
  * commit index, and waits until it has committed that much itself; for one of a session it waits until it has committed what the
- * session has seen. What comes in one turn is asked together. Every question has a number of its own, which no life of this node
+ * session has seen. A read lease spares the question. What comes in one turn is asked together. Every question has a number of its own, which no life of this node
  * has used before, and is dropped with the term: the answer to an earlier question says nothing about what was committed since.
  */
 final class FollowerReads {
@@ -42,7 +44,11 @@ final class FollowerReads {
         }
     }
 
+    /** A read that came while this node held a read lease. */
+    private record Leased(long ticket, long keyHash, long askedNanos) {}
+
     private final NodeState node;
+    private final ArrayDeque<Leased> leased = new ArrayDeque<>();
     private List<Long> unasked = new ArrayList<>();
     private final Map<Long, Waiting> questions = new HashMap<>();
     private final PriorityQueue<Waiting> byIndex = new PriorityQueue<>(Comparator.comparingLong(each -> each.index));
@@ -59,7 +65,10 @@ final class FollowerReads {
     /** To be answered here, linearizable, or once an index is committed. */
     void onRead(Input.ReadHere read) {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
-        if (newest && node.leader == NodeState.NO_LEADER) {
+        if (newest && node.readLease.isValid() && size < PENDING_MAX) {
+            size++;
+            leased.add(new Leased(read.ticket(), read.keyHash(), node.now));
+        } else if (newest && node.leader == NodeState.NO_LEADER) {
             node.refuse(read.ticket(), Outcome.LEADER_SILENT);
         } else if (size >= PENDING_MAX) {
             node.refuse(read.ticket(), Outcome.BUSY);
@@ -91,6 +100,7 @@ final class FollowerReads {
 
     /** Does once a turn what can be done: answers, gives up, asks. */
     void finishTurn(boolean leads) {
+        settleLeased();
         while (!byIndex.isEmpty() && byIndex.peek().index <= node.commitIndex()) {
             answer(byIndex.poll());
         }
@@ -112,8 +122,28 @@ final class FollowerReads {
         }
     }
 
-    /** When something is given up though nothing happens. */
+    /** The clock of a turn is read before its requests are taken, so a read waits for a later reading that shows the lease valid. */
+    private void settleLeased() {
+        while (!leased.isEmpty() && node.now - leased.peek().askedNanos > 0) {
+            Leased read = leased.remove();
+            Lease lease = node.readLease.current();
+            if (lease != null
+                    && (read.keyHash == Entry.NO_KEY
+                            ? lease.limbo().isEmpty()
+                            : !lease.limbo().contains(read.keyHash))) {
+                size--;
+                node.output.ready.add(new Output.Ready(read.ticket, lease.readIndexFloor()));
+            } else {
+                unasked.add(read.ticket);
+            }
+        }
+    }
+
+    /** When something is answered or given up though nothing happens. */
     long wakeAtNanos() {
+        if (!leased.isEmpty()) {
+            return node.now + 1;
+        }
         return byAge.isEmpty() ? Long.MAX_VALUE : byAge.iterator().next().deadlineNanos;
     }
 

@@ -23,6 +23,7 @@ final class Leader implements RoleState {
     private final Followers followers;
     private final PendingWrites writes = new PendingWrites();
     private final LeaderReads reads;
+    private final ReadHolders holders;
     private final Replication replication;
     private final FullDisks disks;
     private final CommitWatch commitWatch;
@@ -52,7 +53,8 @@ final class Leader implements RoleState {
                 parameters.sentMax());
         this.roundTrips = new RoundTrips(configuration.members().size());
         this.followers = new Followers(node);
-        this.replication = new Replication(node, lease, this::vouches);
+        this.holders = new ReadHolders(node, followers);
+        this.replication = new Replication(node, lease, holders, this::vouches);
         this.reads = new LeaderReads(node);
         this.disks = new FullDisks(node, followers, lease);
         this.commitWatch = new CommitWatch(node, followers);
@@ -61,6 +63,7 @@ final class Leader implements RoleState {
         this.heartbeatDueNanos = node.now;
         this.diskProofDueNanos = node.now + node.timing().electionTimeoutMaxNanos();
         node.event(Event.Kind.BECAME_LEADER, node.self(), node.term());
+        node.readLease.drop();
         limbo = node.limboOfUncommitted();
         readIndexFloor = node.commitIndex();
         boolean waiting = wait.isPending(node.now);
@@ -81,7 +84,8 @@ final class Leader implements RoleState {
         long diskAt = node.durability.isIdle() ? diskProofDueNanos : node.diskHealthyUntilNanos() + 1;
         long wakeAt = Math.min(Math.min(heartbeatDueNanos, failsAt), Math.min(wait.endsAtNanos(), diskAt));
         wakeAt = Math.min(wakeAt, Math.min(notice.dueNanos(), reads.wakeAtNanos()));
-        wakeAt = Math.min(wakeAt, commitWatch.dueNanos());
+        wakeAt = Math.min(
+                wakeAt, Math.min(commitWatch.dueNanos(), holders.grants().wakeAtNanos()));
         for (Progress follower : followers.all()) {
             if (follower.takesSnapshot()) {
                 wakeAt = Math.min(wakeAt, follower.sending().dueNanos(wakeAt));
@@ -113,6 +117,10 @@ final class Leader implements RoleState {
         writes.propose(ticket, node.log.lastIndex());
     }
 
+    int awaitedHolder() {
+        return holders.grants().awaited();
+    }
+
     boolean hasCommittedOwnEntry() {
         return ownCommitted;
     }
@@ -132,10 +140,12 @@ final class Leader implements RoleState {
         if (follower == null) {
             long lag = node.log.lastIndex() - node.durability.durableIndex();
             Lease own = currentLease();
-            return new MemberHealth(lag, own == null ? MemberHealth.NONE : own.endNanos() - node.now, 0, 0, 0);
+            return new MemberHealth(
+                    lag, own == null ? MemberHealth.NONE : own.endNanos() - node.now, 0, 0, 0, MemberHealth.NONE);
         }
         long promiseEnd = lease.promiseEndNanos(follower.slot);
         long sampled = roundTrips.lastSampledNanos(follower.slot);
+        long readLeaseLeft = holders.grants().leftNanos(member, node.now);
         SnapshotSending sending = follower.sending();
         return new MemberHealth(
                 node.log.lastIndex() - follower.matchIndex(),
@@ -144,7 +154,8 @@ final class Leader implements RoleState {
                         : promiseEnd - node.now,
                 sampled == LeaderLease.NEVER ? MemberHealth.NONE : node.now - sampled,
                 sending == null ? 0 : sending.storedBytes(),
-                sending == null ? 0 : sending.totalBytes());
+                sending == null ? 0 : sending.totalBytes(),
+                readLeaseLeft > 0 ? readLeaseLeft : MemberHealth.NONE);
     }
 
     /** A repeat of a write that the log holds at {@code index}. */
@@ -209,7 +220,7 @@ final class Leader implements RoleState {
         if (follower.forgetIfWentBack(reply)) {
             node.event(Event.Kind.FOLLOWER_WENT_BACK, from, node.term());
         }
-        follower.onState(reply);
+        follower.onState(node.now, reply);
         node.memory.onTold(from, reply.dataBytesMax());
         if (reply.success()) {
             long last = node.log.lastIndex();
@@ -384,7 +395,7 @@ final class Leader implements RoleState {
         long reached = followers.quorumIndex();
         commitWatch.look(reached, waiting);
         if (!waiting) {
-            advanceCommit(reached);
+            advanceCommit(holders.committable(reached));
         }
     }
 

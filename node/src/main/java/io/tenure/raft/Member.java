@@ -1,14 +1,14 @@
 package io.tenure.raft;
 
 /**
- * One node of a {@link Configuration}. The core reads only the ID and the role.
+ * One node of a {@link Configuration}. The core reads only the ID, the role and {@code holdsReadLease}.
  *
  * @param peerAddress host:port for other nodes; empty for a founding member whose address this node does not know
  * @param clientAddress host:port for clients; empty like {@code peerAddress}
  * @param region empty if it has none
  * @param priority among the members that could lead, one with the highest priority is preferred
  * @param incarnation the random ID of the data directory with which it joined; 0 for a founding member
- * @param holdsReadLease reserved for read leases, so that they need no further format upgrade
+ * @param holdsReadLease whether it is granted read leases while it follows
  */
 public record Member(
         int id,
@@ -38,6 +38,10 @@ public record Member(
 
     public Member as(Role other) {
         return new Member(id, other, peerAddress, clientAddress, region, priority, incarnation, holdsReadLease);
+    }
+
+    public Member withReadLease(boolean holds) {
+        return new Member(id, role, peerAddress, clientAddress, region, priority, incarnation, holds);
     }
 
     /** Whether it votes in either half. */

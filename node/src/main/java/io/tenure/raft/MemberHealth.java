@@ -7,12 +7,14 @@ package io.tenure.raft;
  * @param promiseLeftNanos how long its lease promise still holds, or {@link #NONE}
  * @param lastHeardNanos the age of the newest message that it has answered, or {@link #NONE}
  * @param snapshotStoredBytes its progress with a snapshot of {@code snapshotTotalBytes}; both are 0 if it is sent none
+ * @param readLeaseLeftNanos for how long commits would still wait for it because of its read lease, or {@link #NONE}
  */
 public record MemberHealth(
         long lagEntries,
         long promiseLeftNanos,
         long lastHeardNanos,
         long snapshotStoredBytes,
-        long snapshotTotalBytes) {
+        long snapshotTotalBytes,
+        long readLeaseLeftNanos) {
     public static final long NONE = -1;
 }

@@ -113,8 +113,14 @@ public sealed interface Message extends PeerMessage {
      *
      * @param stamp the follower's number
      * @param commitIndex the leader's commit index since; it may be beyond {@code leaderCommit}
+     * @param grantsReadLease whether the follower gets a read lease from the time of that number, if it takes the whole message
      */
-    record Echo(long stamp, long commitIndex) {}
+    record Echo(long stamp, long commitIndex, boolean grantsReadLease) {
+        /** Grants nothing. */
+        public Echo(long stamp, long commitIndex) {
+            this(stamp, commitIndex, false);
+        }
+    }
 
     /**
      * Answers {@link AppendEntry}: once on receipt, and once more when what it carried is durable.

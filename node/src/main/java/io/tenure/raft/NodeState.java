@@ -48,6 +48,9 @@ final class NodeState {
     final QuickElection quickElection;
     /** How new the data are. */
     final Stamps stamps;
+
+    final HeldLease readLease;
+
     /** What readers here see at least; {@link #NOT_TOLD} if the core is told nothing of it. */
     long appliedIndex = NOT_TOLD;
     /** What this node has acknowledged to the leader of this term at most, whatever its role was since, and in an earlier life. */
@@ -104,6 +107,7 @@ final class NodeState {
         this.adaptiveTiming = new AdaptiveTiming(parameters);
         this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
         this.stamps = new Stamps(random);
+        this.readLease = new HeldLease(this);
         this.memory = new MemoryRoom(parameters.nodeId(), members);
         this.time = new ClusterTime(recovered.time());
         this.entries = entries;
@@ -268,7 +272,9 @@ final class NodeState {
     /** Appends an entry, here and on its way to the disk. */
     void append(Entry entry) {
         log.append(entry);
-        members.onAppend(log.lastIndex(), entry);
+        if (members.onAppend(log.lastIndex(), entry)) {
+            readLease.onConfigurationChanged();
+        }
         countUncommitted(entry, 1);
         durability.append(now, entry);
     }
@@ -292,6 +298,7 @@ final class NodeState {
         }
         log.truncateFrom(index);
         members.onTruncate(index);
+        readLease.onConfigurationChanged();
         durability.truncateFrom(now, index);
         truncatedFrom = truncatedFrom == 0 ? index : Math.min(truncatedFrom, index);
     }
@@ -301,6 +308,7 @@ final class NodeState {
         if (last.index() <= commitIndex || log.holds(last)) {
             throw new IllegalStateException("snapshot of " + last + " for a log of " + log.last());
         }
+        readLease.drop();
         installing = last;
         installingConfiguration = configuration;
         installSeq = durability.install(now, last, commitIndex);
@@ -380,6 +388,11 @@ final class NodeState {
 
     /** Keys that an older leader may have acknowledged though this node does not know it: the last old entry included. */
     Lease.Limbo limboOfUncommitted() {
+        return limboOfUncommitted(LIMBO_PARSED_BYTES_MAX);
+    }
+
+    /** The keys of all entries after the commit index; all keys if their transactions have more than so many bytes. */
+    Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
         long first = commitIndex + 1;
         long last = log.lastIndex();
         if (last - first + 1 > parameters.limboKeysMax()) {
@@ -392,7 +405,7 @@ final class NodeState {
             Entry entry = log.entry(index);
             if (entry.keyHash() == Entry.MANY_KEYS) {
                 parsedBytes += entry.length();
-                if (parsedBytes > LIMBO_PARSED_BYTES_MAX) {
+                if (parsedBytes > parsedBytesMax) {
                     return Lease.Limbo.ALL;
                 }
                 long[] own = entry.keyHashes();

@@ -48,6 +48,8 @@ final class Progress {
     /** The follower's number of what was heard of it last; 0 if it had none. */
     private long stamp;
 
+    private long stampReceivedNanos;
+
     /** Of a learner: the end of the leader's log at some moment, which it has yet to reach, and that moment. */
     private long goalIndex;
 
@@ -81,6 +83,10 @@ final class Progress {
         return stamp;
     }
 
+    long stampReceivedNanos() {
+        return stampReceivedNanos;
+    }
+
     /** Whether the follower said last that its disk is full, or its memory: then it drops the writes that reach it. */
     boolean isDiskFull() {
         return diskFull;
@@ -112,12 +118,13 @@ final class Progress {
     }
 
     /** What the follower says of itself; told before what else its answer says. */
-    void onState(Message.AppendEntryReply reply) {
+    void onState(long now, Message.AppendEntryReply reply) {
         diskFull = reply.diskFull();
         diskRoom = reply.diskRoom();
         lagging = reply.lagging();
         if (reply.stamp() > 0) { // The newest that has come, not the largest: after a restart its numbers begin anew.
             stamp = reply.stamp();
+            stampReceivedNanos = now;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import io.tenure.raft.lease.Lease;
+import io.tenure.raft.lease.ReadGrants;
 import io.tenure.raft.lease.Release;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -217,6 +218,16 @@ public final class Raft {
     /** The lease that readers may use from now on, or null. */
     public Lease lease() {
         return role instanceof Leader leader ? leader.currentLease() : null;
+    }
+
+    /** The read lease that readers of this follower may use from now on, or null. Publish it before any message leaves. */
+    public Lease readLease() {
+        return node.readLease.current();
+    }
+
+    /** The holder of a read lease that kept entries from being committed in the last turn; negative if none did. */
+    public int awaitedHolder() {
+        return role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
     }
 
     /** How new the data of this node are, or null if that is not known. */

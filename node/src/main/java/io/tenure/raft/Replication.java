@@ -9,6 +9,7 @@ final class Replication {
     private final NodeState node;
     private final Parameters parameters;
     private final LeaderLease lease;
+    private final ReadHolders holders;
     private final BooleanSupplier vouches;
     private boolean asksForPromises;
 
@@ -19,7 +20,8 @@ final class Replication {
     private long lastEntriesLogEnd;
 
     /** Makes it; {@code vouches} tells whether all that clients were told so far is at or below the commit index. */
-    Replication(NodeState node, LeaderLease lease, BooleanSupplier vouches) {
+    Replication(NodeState node, LeaderLease lease, ReadHolders holders, BooleanSupplier vouches) {
+        this.holders = holders;
         this.vouches = vouches;
         this.node = node;
         this.parameters = node.parameters;
@@ -126,7 +128,6 @@ final class Replication {
 
     private void sendAppendEntry(Progress follower, long prevIndex, List<Entry> entries) {
         long leaseMillis = askedLeaseMillis();
-        long stamp = follower.stamp();
         follower.onToldCommit(node.commitIndexToTell());
         node.send(
                 follower.peer,
@@ -138,8 +139,17 @@ final class Replication {
                         leaseMillis,
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
-                        stamp > 0 && vouches.getAsBoolean() ? new Message.Echo(stamp, node.commitIndex()) : null,
+                        echoFor(follower, prevIndex + entries.size()),
                         node.time.reading().millis()));
+    }
+
+    /** Null unless this leader holds its lease. A follower that takes a message with a grant has all that is committed. */
+    private Message.Echo echoFor(Progress follower, long lastIndex) {
+        if (follower.stamp() == 0 || !vouches.getAsBoolean()) {
+            return null;
+        }
+        boolean grants = lastIndex == node.log.lastIndex() && holders.grant(follower);
+        return new Message.Echo(follower.stamp(), node.commitIndex(), grants);
     }
 
     /** No promise is asked for before the term is open, and none while leadership is on its way to another node. */

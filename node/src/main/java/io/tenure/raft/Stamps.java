@@ -16,7 +16,7 @@ final class Stamps {
     /** What is sent within this time shares a number, and counts from the first. */
     private static final long SPAN_NANOS = Timing.NANOS_PER_MILLI;
 
-    private static final int SLOTS = 8192;
+    static final int SLOTS = 8192;
     private static final int CONFIRMED_MAX = 16;
 
     private final RandomGenerator random;
@@ -46,11 +46,24 @@ final class Stamps {
 
     /** A leader has seen a number of this node, and then had committed that much. */
     void onEcho(Message.Echo echo, long appliedIndex) {
-        boolean known =
-                sentNanos != null && echo.stamp() >= first && echo.stamp() <= last && last - echo.stamp() < SLOTS;
-        if (known) {
-            onConfirmed(sentNanos[slot(echo.stamp())], echo.commitIndex(), appliedIndex);
+        if (isRemembered(echo.stamp())) {
+            onConfirmed(sentNanos(echo.stamp()), echo.commitIndex(), appliedIndex);
         }
+    }
+
+    /** Whether this life has sent the number, and its slot has not been used again. */
+    boolean isRemembered(long stamp) {
+        return sentNanos != null && stamp >= first && stamp <= last && last - stamp < SLOTS;
+    }
+
+    /** When a number that {@link #isRemembered} was first sent. */
+    long sentNanos(long stamp) {
+        return sentNanos[slot(stamp)];
+    }
+
+    /** The latest number, or 0. */
+    long last() {
+        return last;
     }
 
     /**

@@ -38,6 +38,11 @@ final class CommitTimer {
     private long lastIndex;
     private long committedIndex;
 
+    /** The holder of a read lease that the entries up to {@link #heldIndex} were last seen to wait for. */
+    private int holder;
+
+    private long heldIndex;
+
     CommitTimer(Clock clock, Consumer<CommitTimes> recorder) {
         this.clock = clock;
         this.recorder = recorder;
@@ -46,6 +51,7 @@ final class CommitTimer {
     /** Another term has its leader, and so much is committed. */
     void reset(long commitIndex) {
         forgetTurns();
+        heldIndex = 0;
         lastIndex = commitIndex;
         committedIndex = commitIndex;
     }
@@ -69,6 +75,12 @@ final class CommitTimer {
         }
     }
 
+    /** A majority has the entries up to this index, but they wait for the holder of a read lease. Call it after {@link #endTurn}. */
+    void onHeld(int awaited, long index) {
+        holder = awaited;
+        heldIndex = index;
+    }
+
     /** A leader's turn is over, with these tickets ready for the applier. */
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
         Output.Ready first = oldestWrite(ready);
@@ -76,8 +88,15 @@ final class CommitTimer {
         for (; uncommitted < unclosed && turn(uncommitted).lastIndex <= commitIndex; uncommitted++) {
             Turn turn = turn(uncommitted);
             if (first != null && first.index() <= turn.lastIndex) {
+                boolean wasHeld = turn.lastIndex <= heldIndex;
                 recorder.accept(new CommitTimes(
-                        first.ticket(), first.index(), turn.appendedAtNanos, turn.ownForceNanos, now, turn.closedBy));
+                        first.ticket(),
+                        first.index(),
+                        turn.appendedAtNanos,
+                        turn.ownForceNanos,
+                        now,
+                        wasHeld ? holder : turn.closedBy,
+                        wasHeld));
                 first = null;
             }
         }

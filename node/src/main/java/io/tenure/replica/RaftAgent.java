@@ -32,6 +32,7 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -170,6 +171,9 @@ final class RaftAgent implements Stage {
         tickIfDue(); // First of all: who has just woken from a pause may lead no more, and must not take writes in.
         takeRequests();
         takeAdminRequests();
+        if (takesRequests()) {
+            members.requests().members().applySettings(this::step);
+        }
         tickIfDue();
         Input.Transfer transfer = placement.turn(now, raft);
         if (transfer != null) {
@@ -372,6 +376,12 @@ final class RaftAgent implements Stage {
                         "stepped down as leader in term {}: heartbeats arrive, but no majority has acknowledged the"
                                 + " pending writes for a long time. Check whether the network drops large packets (MTU)",
                         event.term());
+            case HOLDER_SUSPENDED ->
+                LOGGER.warn(
+                        "node {} holds a read lease and has delayed a commit by 500 ms, so it gets no read lease for 5 s."
+                                + " Check its disk and network, or run \"kv members update {} --read-lease off\"",
+                        event.node(),
+                        event.node());
             case AWAITS_MEMBERS -> logAwaited(raft.awaitedMembers());
             default -> {
                 LOGGER.warn("node {} has lost entries that it acknowledged in term {}", event.node(), event.term());
@@ -405,6 +415,11 @@ final class RaftAgent implements Stage {
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {
             publishedLease = lease;
             published.lease.set(lease);
+        }
+        // The keys of new entries must be in limbo here before the leader learns that this node has them.
+        Lease readLease = raft.readLease();
+        if (!Objects.equals(readLease, published.readLease.get())) {
+            published.readLease.set(readLease);
         }
         published.freshness.set(raft.freshness());
     }

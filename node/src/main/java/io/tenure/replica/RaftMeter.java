@@ -9,6 +9,7 @@ import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
+import io.tenure.raft.lease.ReadGrants;
 import io.tenure.stage.LatencyHistogram;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -36,6 +37,8 @@ public final class RaftMeter {
     private final SortedMap<Integer, LatencyHistogram> roundTrips;
 
     private final CountsByNode commitsClosed = new CountsByNode();
+    private final CountsByNode holderDelayNanos = new CountsByNode();
+    private final CountsByNode holderSuspensions = new CountsByNode();
     private final CountsByNode sendFailures = new CountsByNode();
 
     /** By slot in {@link #configuration}. */
@@ -50,6 +53,7 @@ public final class RaftMeter {
     private long leaderChanges;
     private long ledTerm = -1;
     private long majorityIndex;
+    private int awaitedHolder = ReadGrants.NOBODY;
     private long turnNanos;
     private boolean hasHadTurn;
     private boolean hadLease;
@@ -73,6 +77,9 @@ public final class RaftMeter {
         long dueNanos = Math.max(raft.wakeAtNanos(), turnNanos);
         if (hasHadTurn && now >= dueNanos) {
             lateness.add(now - dueNanos);
+        }
+        if (awaitedHolder != ReadGrants.NOBODY) {
+            holderDelayNanos.add(awaitedHolder, now - turnNanos);
         }
         hasHadTurn = true;
         turnNanos = now;
@@ -132,6 +139,7 @@ public final class RaftMeter {
         if (raft.role() == Role.LEADER) {
             timer.endTurn(now, raft.log().lastIndex(), raft.commitIndex(), output.ready());
         }
+        countHolders(events);
         if (hadLease && lease == null) {
             leaseGaps.get(gap(events))[0]++;
         }
@@ -148,6 +156,28 @@ public final class RaftMeter {
         if (isRejoining && !raft.isRejoining()) {
             isRejoining = false;
         }
+    }
+
+    private void countHolders(List<Event> events) {
+        awaitedHolder = raft.awaitedHolder();
+        if (awaitedHolder != ReadGrants.NOBODY) {
+            timer.onHeld(awaitedHolder, majorityIndex);
+        }
+        for (int i = 0; i < events.size(); i++) {
+            if (events.get(i).kind() == Event.Kind.HOLDER_SUSPENDED) {
+                holderSuspensions.increment(events.get(i).node());
+            }
+        }
+    }
+
+    /** For how long in all entries that a majority had were waiting for this holder of a read lease. */
+    public long holderDelayNanos(int holder) {
+        return holderDelayNanos.of(holder);
+    }
+
+    /** How often this holder has delayed a commit for so long that it got no grants for a while. */
+    public long holderSuspensions(int holder) {
+        return holderSuspensions.of(holder);
     }
 
     private Gap gap(List<Event> events) {

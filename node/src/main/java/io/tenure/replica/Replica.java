@@ -123,7 +123,13 @@ public final class Replica {
                 new RaftAgent.State(storage.store, storage.sessions, storage.schedule, published),
                 new RaftAgent.Members(
                         newAdminRequests(settings, dependencies, raft),
-                        new MemberPublisher(settings.self().asVoter(), published, queues.sender(), wakeups.log),
+                        new MemberPublisher(
+                                settings.self()
+                                        .asVoter()
+                                        .withReadLease(settings.self().readLease()),
+                                published,
+                                queues.sender(),
+                                wakeups.log),
                         new LeaderPlacement(settings, published.placement)),
                 new TransactionRules(
                         settings.limits().valueBytesMax(),
@@ -141,7 +147,7 @@ public final class Replica {
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         return new AdminRequests(
                 raft,
-                new MemberRequests(raft, upgrade, dependencies.random()),
+                new MemberRequests(raft, upgrade, settings, dependencies.random()),
                 new UserRequests(
                         raft,
                         lines,

@@ -39,7 +39,7 @@ final class CommitTimerTest {
         timer.onMajority(2, 15);
         // Entry 11 is nobody's, as a NO-OP is.
         endTurn(300, 15, 15, ready(7, 12));
-        assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2));
+        assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2, false));
     }
 
     @Test
@@ -52,8 +52,8 @@ final class CommitTimerTest {
         endTurn(190, 4, 4, ready(9, 3));
         assertThat(told)
                 .containsExactly(
-                        new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1),
-                        new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2));
+                        new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1, false),
+                        new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2, false));
     }
 
     @Test

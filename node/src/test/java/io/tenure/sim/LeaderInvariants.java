@@ -219,6 +219,10 @@ final class LeaderInvariants {
             if (!waits || node.pausedInTurn) {
                 since[node.id] = now;
             }
+            // Waiting for the holder of a read lease has a bound of its own.
+            if (node.raft.awaitedHolder() >= 0) {
+                since[node.id] = now;
+            }
             term[node.id] = node.raft.currentTerm();
             commitIndex[node.id] = committed;
             // Before the first commit, an old lease may have to run out.

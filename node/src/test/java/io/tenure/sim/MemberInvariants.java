@@ -218,6 +218,9 @@ final class MemberInvariants {
             }
             if (request.hasUpdate()) {
                 Member member = configuration.member(request.getUpdate().getNodeId());
+                if (member != null && request.getUpdate().hasReadLease()) {
+                    return member.holdsReadLease() == request.getUpdate().getReadLease();
+                }
                 return member != null
                         && member.region().equals(request.getUpdate().getRegion())
                         && member.priority() == request.getUpdate().getPriority();

@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -29,6 +30,8 @@ final class Operators {
         REMOVE_DEAD_MEMBER,
         REMOVE_OLD_RELEASE,
         UPDATE,
+        READ_LEASE_ON,
+        READ_LEASE_OFF,
         REFUSED,
         COMPETING,
         LATE_REQUEST,
@@ -47,6 +50,7 @@ final class Operators {
     private final World world;
     private final Scenario scenario;
     private final RandomGenerator random;
+    private final RandomGenerator forHolders;
     private final List<SimChange> running = new ArrayList<>();
     private final List<MembersRequest> past = new ArrayList<>();
     private final Map<Deed, Long> tally = new EnumMap<>(Deed.class);
@@ -67,6 +71,7 @@ final class Operators {
         this.world = world;
         this.scenario = world.scenario();
         this.random = random;
+        this.forHolders = new SplittableRandom(scenario.seed ^ 0x484f_4c44);
         nextSpare = scenario.nodes;
         doomed = scenario.oldRelease;
         goal = GOALS[random.nextInt(GOALS.length)];
@@ -75,6 +80,9 @@ final class Operators {
     void begin() {
         if (scenario.changesMembers()) {
             world.timeline().in(scenario.changesFromNanos, this::act);
+            if (forHolders.nextBoolean()) {
+                world.timeline().in(scenario.changesFromNanos / 4, this::switchReadLease);
+            }
         }
     }
 
@@ -251,6 +259,23 @@ final class Operators {
                 .setRegion("region" + ++updates)
                 .setPriority(scenario.priorities[random.nextInt(scenario.machines)]);
         run(MembersRequest.newBuilder().setUpdate(update), List.of(Deed.UPDATE), change -> {});
+    }
+
+    private void switchReadLease() {
+        if (ended) {
+            return;
+        }
+        world.timeline().in(forHolders.nextLong(20 * MILLI, 1200 * MILLI), this::switchReadLease);
+        if (running.size() < COMMANDS_MAX) {
+            boolean isOn = forHolders.nextInt(4) > 0;
+            MemberUpdate.Builder update = MemberUpdate.newBuilder()
+                    .setNodeId(anyOf(Roster.ids(roster().members())))
+                    .setReadLease(isOn);
+            run(
+                    MembersRequest.newBuilder().setUpdate(update),
+                    List.of(isOn ? Deed.READ_LEASE_ON : Deed.READ_LEASE_OFF),
+                    change -> {});
+        }
     }
 
     private void changeVoters(List<Integer> add, List<Integer> remove, boolean allowsFewVoters) {

@@ -28,6 +28,7 @@ record Report(
         long watched,
         long leaseReads,
         long earlyLeaseReads,
+        long holderReads,
         int leaderships,
         int crashes,
         int compactions,
@@ -48,7 +49,7 @@ record Report(
         return String.format(
                 Locale.ROOT,
                 "seed %d: %d nodes, %d writes acknowledged, %d reads answered (%d by lease, %d of"
-                        + " those before the leader's first commit), %d leaders elected, %d crashes,"
+                        + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes,"
                         + " %d compactions, %d snapshots installed, %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, member changes %s, %d bytes lost, led again after %.0f ms, recovered in %.0f ms, %d events, story %016x",
                 seed,
                 nodes,
@@ -56,6 +57,7 @@ record Report(
                 reads,
                 leaseReads,
                 earlyLeaseReads,
+                holderReads,
                 leaderships,
                 crashes,
                 compactions,

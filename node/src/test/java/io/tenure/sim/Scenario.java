@@ -288,6 +288,12 @@ final class Scenario {
         return calm;
     }
 
+    /** Has clients wait for a response for longer than the holder of a read lease can delay it. */
+    Scenario patient() {
+        attemptNanos = 2000 * MILLI;
+        return this;
+    }
+
     /** Gives each stage a thread of its own. */
     Scenario dedicated() {
         sharedThread = false;

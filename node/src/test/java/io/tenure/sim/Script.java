@@ -446,7 +446,53 @@ enum Script {
     /** The upgrade to format 3 does not wait for a member that is replaced. */
     MEMBER_DIES_BEFORE_THE_UPGRADE(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).withOldRelease(2),
-            MemberTrapScripts::memberDiesBeforeTheUpgrade);
+            MemberTrapScripts::memberDiesBeforeTheUpgrade),
+    /** Only a leader with a lease grants read leases. */
+    DEPOSED_LEADER_KEEPS_SENDING(
+            () -> Scenario.calm(5, 1000, Scenario.SMALL).clock(0, 0.1, 1).patient(),
+            ReadLeaseScripts::deposedLeaderKeepsSending),
+    /** A grant ends at the last index. */
+    HOLDER_CATCHES_UP(
+            () -> Scenario.calm(3, 300, Scenario.SMALL + ", batchBytesMax: 4KiB")
+                    .patient(),
+            ReadLeaseScripts::holderCatchesUp),
+    /** A read lease counts from its stamp. */
+    GRANT_ARRIVES_LATE(() -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::grantArrivesLate),
+    /** Commits wait for holders, whatever their clocks do within the bound. */
+    HOLDERS_ARE_CUT_OFF(
+            () -> Scenario.calm(5, 300, Scenario.SMALL)
+                    .clock(0, 0.1, 1.1)
+                    .clock(1, 0.1, 0.9)
+                    .clock(2, 0.001, 0.999)
+                    .patient(),
+            ReadLeaseScripts::holdersAreCutOff),
+    /** A new leader presumes grants. */
+    SUCCESSOR_CANNOT_REACH_THE_HOLDER(
+            () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::successorCannotReachTheHolder),
+    /** A presumed grant counts from the end of the old lease. */
+    OLD_LEADER_GRANTS_TO_THE_END(
+            () -> Scenario.calm(5, 1500, Scenario.SMALL).patient(), ReadLeaseScripts::oldLeaderGrantsToTheEnd),
+    /** A new leader presumes grants by the configuration before an uncommitted one. */
+    SWITCHED_OFF_UNHEARD(() -> Scenario.calm(5, 300, Scenario.SMALL).patient(), ReadLeaseScripts::switchedOffUnheard),
+    /** A new holder gets grants once its configuration is committed. */
+    LINE_IS_LOST_WITH_THE_LEADER(
+            () -> Scenario.calm(5, 300, Scenario.SMALL).patient(), ReadLeaseScripts::lineIsLostWithTheLeader),
+    /** A holder that is switched off drops its lease. */
+    SWITCHED_OFF_AND_CUT_OFF(
+            () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::switchedOffAndCutOff),
+    /** A holder that is switched off drops its stamps. */
+    OLD_GRANT_AFTER_SWITCHING_ON_AGAIN(
+            () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::oldGrantAfterSwitchingOnAgain),
+    /** A holder publishes its limbo first. */
+    READS_AT_A_HOLDER(
+            () -> Scenario.calm(3, 300, Scenario.SMALL).dedicated().patient(), ReadLeaseScripts::readsAtAHolder),
+    /** A holder that stores nothing delays one write. */
+    HOLDER_STORES_NOTHING(() -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::holderStoresNothing),
+    /** A slow holder is suspended. */
+    SLOW_HOLDER_IS_SUSPENDED(
+            () -> Scenario.calm(3, 300, Scenario.SMALL).patient(), ReadLeaseScripts::slowHolderIsSuspended),
+    /** Removing a holder delays no write. */
+    HOLDER_IS_REMOVED(() -> Scenario.calm(5, 300, Scenario.SMALL).patient(), ReadLeaseScripts::holderIsRemoved);
 
     private static final long MILLI = 1_000_000;
     private static final long FOR_EVER = 1_000_000_000_000L;

@@ -83,6 +83,8 @@ final class SimNode {
     /** What the read path may rest on; of the process that runs. */
     AtomicReference<Lease> lease;
 
+    AtomicReference<Lease> readLease;
+
     StateMachine store;
     /** What its process has last read from its clock. */
     long clockReadNanos;
@@ -199,6 +201,12 @@ final class SimNode {
     /** The lease that its readers may use at this very moment, or null. */
     Lease validLease() {
         Lease published = isAlive() ? lease.get() : null;
+        return published != null && published.endNanos() - clock.nanoTime() > 0 ? published : null;
+    }
+
+    /** The read lease that its readers may use at this very moment, or null. */
+    Lease validReadLease() {
+        Lease published = isAlive() ? readLease.get() : null;
         return published != null && published.endNanos() - clock.nanoTime() > 0 ? published : null;
     }
 

@@ -5,6 +5,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Message;
 import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -23,6 +24,8 @@ final class SimPost {
     private final RandomGenerator random;
     private MessageFilter filter = (from, to, message) -> true;
     private EntryLimit entryLimit = (from, to) -> Long.MAX_VALUE;
+    private MessageFilter notHeld = (from, to, message) -> true;
+    private final List<Runnable> held = new ArrayList<>();
     private boolean delaysLeaseTalk;
 
     /** The nodes that are asked for no promises, as a bit mask. */
@@ -53,6 +56,18 @@ final class SimPost {
         entryLimit = limit;
     }
 
+    /** Messages that do not pass are kept from now on, instead of being sent. */
+    void holdBack(MessageFilter passes) {
+        notHeld = passes;
+    }
+
+    /** Sends the messages that were kept, whatever the filter says, and keeps no more. */
+    void releaseHeld() {
+        notHeld = (from, to, message) -> true;
+        held.forEach(Runnable::run);
+        held.clear();
+    }
+
     /** The message as its receiver will get it. */
     PeerMessage onTheWire(int from, int to, PeerMessage message) {
         if (!(message instanceof Message.AppendEntry append)) {
@@ -62,6 +77,10 @@ final class SimPost {
         List<Entry> entries =
                 room < append.entries().size() ? append.entries().subList(0, (int) room) : append.entries();
         long leaseMillis = (withoutPromises >> to & 1) == 0 ? append.leaseMillis() : 0;
+        boolean isCut = entries.size() < append.entries().size();
+        Message.Echo echo = append.echo() != null && isCut
+                ? new Message.Echo(append.echo().stamp(), append.echo().commitIndex())
+                : append.echo();
         return new Message.AppendEntry(
                 append.term(),
                 append.prev(),
@@ -70,7 +89,7 @@ final class SimPost {
                 leaseMillis,
                 append.leaseEpoch(),
                 append.seq(),
-                append.echo(),
+                echo,
                 append.timeMillis());
     }
 
@@ -91,10 +110,14 @@ final class SimPost {
 
     /** Takes a frame from node to node. */
     void carry(SimDoor sender, int to, PeerMessage message, byte[] frame) {
+        long addressee = world.nodes().get(to).incarnation;
+        if (!notHeld.passes(sender.nodeId(), to, message)) {
+            held.add(() -> send(sender, to, addressee, frame));
+            return;
+        }
         if (!filter.passes(sender.nodeId(), to, message) || isUnreadable(to, message)) {
             return;
         }
-        long addressee = world.nodes().get(to).incarnation;
         boolean isRelease = delaysLeaseTalk && KnownReleases.in(message) != null;
         LeaseTalk.Answer answer = delaysLeaseTalk ? LeaseTalk.answerIn(message) : null;
         boolean isPromise = answer != null && answer.granted();

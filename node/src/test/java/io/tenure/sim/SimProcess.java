@@ -146,6 +146,7 @@ final class SimProcess {
         }
         node.raft = replica.raft();
         node.lease = replica.published().lease;
+        node.readLease = replica.published().readLease;
         node.store = replica.store();
         node.members = replica.published().members;
         world.witness().started(node);

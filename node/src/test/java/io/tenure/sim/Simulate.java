@@ -168,6 +168,7 @@ public final class Simulate {
         private long writesMin = Long.MAX_VALUE;
         private long leaseReadsMin = Long.MAX_VALUE;
         private long earlyLeaseReads;
+        private long holderReads;
         private long leaderships;
         private long crashes;
         private long compactions;
@@ -196,6 +197,7 @@ public final class Simulate {
             writesMin = Math.min(writesMin, report.writes());
             leaseReadsMin = Math.min(leaseReadsMin, report.leaseReads());
             earlyLeaseReads += report.earlyLeaseReads();
+            holderReads += report.holderReads();
             leaderships += report.leaderships();
             crashes += report.crashes();
             compactions += report.compactions();
@@ -221,7 +223,7 @@ public final class Simulate {
         public synchronized String toString() {
             return String.format(
                     "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d reads answered (%d by lease, %d of"
-                            + " those before the leader's first commit), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
+                            + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost,"
                             + " members changed in %d seeds %s,"
@@ -234,6 +236,7 @@ public final class Simulate {
                     reads,
                     leaseReads,
                     earlyLeaseReads,
+                    holderReads,
                     leaderships,
                     crashes,
                     compactions,

@@ -2,6 +2,7 @@ package io.tenure.sim;
 
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Message;
+import io.tenure.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,7 @@ final class Witness {
     private int installs;
     private int leaseReads;
     private int earlyLeaseReads;
+    private int holderReads;
 
     /**
      * Makes it; without {@code clocksKeepBound}, what is said of leases in terms of clocks is not looked at, and if one stops, nor
@@ -83,6 +85,12 @@ final class Witness {
         invariants.add(new LeaderInvariants.LeaderCommits(nodes));
         invariants.add(new LeaderInvariants.LeaderHasDisk(count));
         invariants.add(new RaftInvariants.StateMachineSafety(count, committed));
+        invariants.add(new ReadLeaseInvariants.HolderIsNamed());
+        invariants.add(new ReadLeaseInvariants.HolderDelayIsBounded(count));
+        invariants.add(new ReadLeaseInvariants.LimboBeforeAcknowledgement());
+        if (clocksKeepBound && !clockStops) {
+            invariants.add(new ReadLeaseInvariants.HolderHasAllCommitted(nodes, committed));
+        }
         invariants.add(new DurabilityInvariants.CommittedIsDurable(nodes, stored));
         invariants.add(new RaftInvariants.LeaderCompleteness(count, committed));
         invariants.add(reads);
@@ -207,6 +215,10 @@ final class Witness {
 
     /** A node answered a read by its lease alone. */
     void leaseRead(SimNode node, String key) {
+        if (node.isAlive() && node.raft.role() != Role.LEADER && node.readLease.get() != null) {
+            holderReads++;
+            return;
+        }
         leaseReads++;
         if (node.isAlive()) {
             released.onLeaseRead(node);
@@ -230,6 +242,11 @@ final class Witness {
     /** Those of them that a leader answered before it had committed anything. */
     int earlyLeaseReads() {
         return earlyLeaseReads;
+    }
+
+    /** Reads that a follower answered by its read lease alone. */
+    int holderReads() {
+        return holderReads;
     }
 
     /** How often a log dropped what its snapshot holds. */

@@ -171,6 +171,7 @@ final class World {
                 clients.stream().mapToLong(client -> client.watcher().changes()).sum(),
                 witness.leaseReads(),
                 witness.earlyLeaseReads(),
+                witness.holderReads(),
                 witness.leaderships(),
                 crashes,
                 witness.compactions(),

@@ -47,6 +47,17 @@ final class ChangePlan {
         return new ChangePlan(current, request).plan();
     }
 
+    /** The configuration in which these members hold read leases, and no others. */
+    static Configuration withHolders(Configuration current, List<Integer> holders) throws RefusedException {
+        List<Member> members = current.members().stream()
+                .map(member -> member.withReadLease(holders.contains(member.id())))
+                .toList();
+        for (Member member : members) {
+            requireValid(member);
+        }
+        return current.withMembers(members);
+    }
+
     /** The member that has joined with this data directory. */
     static Optional<Member> joined(Configuration configuration, MemberJoin join) {
         return configuration.members().stream()
@@ -121,6 +132,10 @@ final class ChangePlan {
     private void update(MemberUpdate update) throws RefusedException {
         Member old = current.member(update.getNodeId());
         require(old != null, notMember(update.getNodeId()));
+        require(
+                !update.getReadLease() || old.votes(),
+                "node " + old.id() + " is a learner, and only a voter can hold a read lease. Run \"kv members add "
+                        + old.id() + "\" first");
         Member updated = new Member(
                 old.id(),
                 old.role(),
@@ -129,7 +144,7 @@ final class ChangePlan {
                 update.hasRegion() ? update.getRegion() : old.region(),
                 update.hasPriority() ? update.getPriority() : old.priority(),
                 old.incarnation(),
-                old.holdsReadLease());
+                update.hasReadLease() ? update.getReadLease() : old.holdsReadLease());
         if (update.hasPeerAddress() || update.hasClientAddress()) {
             requireOwnAddresses(updated, "; first update or remove node ");
         }

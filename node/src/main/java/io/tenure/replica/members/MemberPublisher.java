@@ -60,7 +60,8 @@ public final class MemberPublisher {
         String flags = flag("--peer", inSettings.peerAddress(), inLog.peerAddress())
                 + flag("--client", inSettings.clientAddress(), inLog.clientAddress())
                 + flag("--region", inSettings.region(), inLog.region())
-                + flag("--priority", Integer.toString(inSettings.priority()), Integer.toString(inLog.priority()));
+                + flag("--priority", Integer.toString(inSettings.priority()), Integer.toString(inLog.priority()))
+                + (inSettings.holdsReadLease() && !inLog.holdsReadLease() ? " --read-lease on" : "");
         if (!flags.isEmpty()) {
             LOGGER.warn(
                     "the settings of this node differ from the cluster's member list, which clients and leader placement follow."

@@ -1,6 +1,7 @@
 package io.tenure.replica.members;
 
 import io.tenure.cluster.MemberCodec;
+import io.tenure.config.Settings;
 import io.tenure.model.Response;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
@@ -12,6 +13,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Member;
 import io.tenure.raft.Obstacle;
 import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
 import java.util.List;
@@ -19,18 +21,32 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the requests that list and change members. Each request takes at most one step and is answered at once, and the client repeats
  * it. So no state is kept for a change, and any later leader can continue it. Confined to the Raft agent's thread.
  */
 public final class MemberRequests {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberRequests.class);
+
     private final Raft raft;
     private final FormatUpgrade upgrade;
     private final RandomGenerator random;
 
+    private final boolean strictLease;
+
+    /** The members to which the settings give a read lease; empty once that needs no more attention. */
+    private List<Integer> holdersInSettings;
+
     /** {@code random} draws the cluster UID. */
-    public MemberRequests(Raft raft, FormatUpgrade upgrade, RandomGenerator random) {
+    public MemberRequests(Raft raft, FormatUpgrade upgrade, Settings settings, RandomGenerator random) {
+        strictLease = settings.strictLease();
+        holdersInSettings = settings.members().stream()
+                .filter(Settings.Member::readLease)
+                .map(Settings.Member::id)
+                .toList();
         this.raft = raft;
         this.upgrade = upgrade;
         this.random = random;
@@ -52,8 +68,45 @@ public final class MemberRequests {
         }
     }
 
+    /**
+     * Has the first leader of a cluster put the read leases of its settings into the log. Grants follow the log alone, because the
+     * settings of two nodes may differ.
+     */
+    public void applySettings(Consumer<Input> step) {
+        Configuration current = raft.configuration();
+        if (holdersInSettings.isEmpty() || !current.isFounding() || raft.role() != Role.LEADER) {
+            return;
+        }
+        if (!upgrade.hasAppliedOwnEntry()
+                || (upgrade.isNeeded() && !upgrade.membersBehind().isEmpty())) {
+            return;
+        }
+        try {
+            Configuration next = ChangePlan.withHolders(current, holdersInSettings);
+            if (raft.obstacleTo(next) == null) {
+                append(current, next, step);
+            }
+        } catch (ChangePlan.RefusedException e) {
+            LOGGER.warn("the read leases in the settings cannot be switched on: {}", e.getMessage());
+            holdersInSettings = List.of();
+        }
+    }
+
+    private void append(Configuration current, Configuration next, Consumer<Input> step) {
+        if (upgrade.isNeeded()) {
+            upgrade.begin(step);
+        } else {
+            step.accept(new Input.Reconfigure(
+                    current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
+        }
+    }
+
     /** Takes the next step if it can, and returns what the change waits for; empty if it is complete. */
     private Optional<String> proceed(MembersRequest request, Consumer<Input> step) throws ChangePlan.RefusedException {
+        if (strictLease && request.getUpdate().getReadLease()) {
+            throw new ChangePlan.RefusedException(
+                    "read leases cannot be used with strictLease, which lets only the leader serve; remove that setting first");
+        }
         Configuration current = raft.configuration();
         if (!upgrade.hasAppliedOwnEntry() || raft.lease() == null) {
             return Optional.of(describe(new Obstacle(Obstacle.Kind.NEW_LEADER, List.of())));
@@ -74,12 +127,8 @@ public final class MemberRequests {
         if (obstacle != null) {
             return Optional.of(describe(obstacle));
         }
-        boolean isCurrent = request.getBasedOn() == current.position().index();
-        if (isCurrent && needsUpgrade) {
-            upgrade.begin(step);
-        } else if (isCurrent) {
-            step.accept(new Input.Reconfigure(
-                    current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
+        if (request.getBasedOn() == current.position().index()) {
+            append(current, next, step);
         }
         return Optional.of(
                 needsUpgrade

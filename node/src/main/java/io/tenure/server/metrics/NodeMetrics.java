@@ -88,6 +88,7 @@ public final class NodeMetrics {
             addLog(text, status, replica.store());
             addData(text, status, replica.store());
             addLease(text, replica.published().lease.get(), replica.raftMeter());
+            addReadLeases(text, replica);
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
@@ -209,6 +210,33 @@ public final class NodeMetrics {
                 "tenure_server_leader_changes_seen",
                 "The number of terms in which this node has seen a leader.",
                 meter.leaderChanges());
+    }
+
+    private void addReadLeases(MetricText text, Replica replica) {
+        Lease lease = replica.published().readLease.get();
+        text.gauge(
+                "tenure_read_lease_remaining_seconds",
+                "How much longer this follower may serve reads under its read lease.",
+                (lease == null ? 0 : Math.max(0, lease.endNanos() - clock.nanoTime())) / NANOS_PER_SECOND);
+        text.counter(
+                "tenure_read_lease_reads",
+                "Reads that this node has served at once under its read lease.",
+                replica.gateway().meter().holderReads());
+        for (int voter : replica.published().members.get().current().voters()) {
+            String node = Integer.toString(voter);
+            text.counter(
+                    "tenure_read_lease_commit_delay_seconds",
+                    "For how long writes that a majority had were waiting for the holder of a read lease.",
+                    replica.raftMeter().holderDelayNanos(voter) / NANOS_PER_SECOND,
+                    "node",
+                    node);
+            text.counter(
+                    "tenure_read_lease_suspensions",
+                    "How often a holder has delayed a write by 500 ms, and so got no read lease for 5 s.",
+                    replica.raftMeter().holderSuspensions(voter),
+                    "node",
+                    node);
+        }
     }
 
     private void addPeers(MetricText text, RaftMeter meter, List<Integer> voters) {

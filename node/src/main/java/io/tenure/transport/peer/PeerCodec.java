@@ -223,7 +223,8 @@ public final class PeerCodec {
                 .setTimeMillis(append.timeMillis());
         if (append.echo() != null) {
             encoded.setEchoStamp(append.echo().stamp())
-                    .setEchoCommit(append.echo().commitIndex());
+                    .setEchoCommit(append.echo().commitIndex())
+                    .setGrantsReadLease(append.echo().grantsReadLease());
         }
         if (!append.entries().isEmpty()) {
             encoded.setBatch(batchOf(append.entries()));

@@ -102,6 +102,6 @@ final class ReadIndexCodec {
             throw malformed(
                     what, "echo_commit " + append.getEchoCommit() + " below leader_commit " + append.getLeaderCommit());
         }
-        return new Message.Echo(append.getEchoStamp(), append.getEchoCommit());
+        return new Message.Echo(append.getEchoStamp(), append.getEchoCommit(), append.getGrantsReadLease());
     }
 }

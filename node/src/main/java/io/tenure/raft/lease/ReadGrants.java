@@ -1,0 +1,169 @@
+package io.tenure.raft.lease;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+
+/**
+ * The read leases that a leader must respect (docs/internals/lease.md, "Read leases"). The commit index passes no follower's log while
+ * a lease of that follower may be valid, whether this leader or an earlier one has granted it.
+ */
+public final class ReadGrants {
+    /** No holder keeps an entry from being committed. */
+    public static final int NOBODY = -1;
+
+    /** A holder that makes an entry wait this long gets no grant for {@link #SUSPENSION_NANOS}. */
+    private static final long PATIENCE_NANOS = 500_000_000;
+
+    private static final long SUSPENSION_NANOS = 5_000_000_000L;
+
+    /** Entries that reach a majority within this time count as one, which bounds {@link #waiting}. */
+    private static final long GRANULARITY_NANOS = 10_000_000;
+
+    private static final class Grant {
+        private final int holder;
+        private long endNanos;
+        private long suspendedUntilNanos;
+
+        Grant(int holder, long now) {
+            this.holder = holder;
+            endNanos = now;
+            suspendedUntilNanos = now;
+        }
+    }
+
+    /** A majority has had the entries up to an index since some time. */
+    private record Reached(long index, long sinceNanos) {}
+
+    private final long lengthNanos;
+    private final IntToLongFunction matchIndexOf;
+    private final List<Grant> grants = new ArrayList<>();
+    private final ArrayDeque<Reached> waiting = new ArrayDeque<>();
+
+    /** Whether earlier leaders may still hold their leases, and so may still grant. */
+    private boolean areOldLeadersPending = true;
+
+    /** A majority has had the entries up to here for at least {@link #PATIENCE_NANOS}. */
+    private long overdueIndex;
+
+    private int awaited = NOBODY;
+
+    /**
+     * Starts a leadership.
+     *
+     * @param presumed the followers that an earlier leader may have granted a lease to
+     * @param matchIndexOf up to where a holder has acknowledged this leader's log
+     */
+    public ReadGrants(ClockDrift clock, long now, Collection<Integer> presumed, IntToLongFunction matchIndexOf) {
+        this.lengthNanos = clock.surelyPassedNanos(ReadLease.MILLIS);
+        this.matchIndexOf = matchIndexOf;
+        presumed.forEach(holder -> grants.add(new Grant(holder, now)));
+    }
+
+    /**
+     * Grants a lease, unless the follower is suspended or far behind.
+     *
+     * @param stampReceivedNanos when this leader received the stamp that the grant will echo
+     * @return whether the grant may be sent
+     */
+    public boolean grant(int holder, long now, long stampReceivedNanos) {
+        Grant grant = grantOf(holder);
+        if (grant == null) {
+            grant = new Grant(holder, now);
+            grants.add(grant);
+        }
+        if (grant.suspendedUntilNanos - now > 0 || matchIndexOf.applyAsLong(holder) < overdueIndex) {
+            return false;
+        }
+        grant.endNanos = Math.max(grant.endNanos, stampReceivedNanos + lengthNanos);
+        return true;
+    }
+
+    /** Forgets the holders that {@code isNamed} rejects, once their leases have ended or {@code hasDropped} says that they know. */
+    public void forgetFormerHolders(long now, IntPredicate isNamed, IntPredicate hasDropped) {
+        grants.removeIf(
+                grant -> !isNamed.test(grant.holder) && (!mayBeValid(grant, now) || hasDropped.test(grant.holder)));
+    }
+
+    public boolean isEmpty() {
+        return grants.isEmpty();
+    }
+
+    /**
+     * Returns up to where the log may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
+     *
+     * @param majorityIndex up to here a majority has the log
+     * @param onSuspended is told of each holder that has made an entry wait for too long
+     */
+    public long committable(long now, long majorityIndex, long commitIndex, IntConsumer onSuspended) {
+        if (areOldLeadersPending) {
+            areOldLeadersPending = false;
+            grants.forEach(grant -> grant.endNanos = now + lengthNanos);
+        }
+        awaited = NOBODY;
+        if (grants.isEmpty()) {
+            return majorityIndex;
+        }
+        noteWaiting(now, majorityIndex);
+        long limit = majorityIndex;
+        for (Grant grant : grants) {
+            long matchIndex = matchIndexOf.applyAsLong(grant.holder);
+            long neededIndex = Math.max(matchIndex, commitIndex);
+            if (mayBeValid(grant, now) && neededIndex < limit) {
+                limit = neededIndex;
+                awaited = grant.holder;
+            }
+            if (mayBeValid(grant, now) && neededIndex < overdueIndex && grant.suspendedUntilNanos - now <= 0) {
+                grant.suspendedUntilNanos = now + SUSPENSION_NANOS;
+                onSuspended.accept(grant.holder);
+            }
+        }
+        return limit;
+    }
+
+    private void noteWaiting(long now, long majorityIndex) {
+        Reached last = waiting.peekLast();
+        if (majorityIndex > (last == null ? overdueIndex : last.index())) {
+            boolean joinsLast = last != null && now - last.sinceNanos() < GRANULARITY_NANOS;
+            waiting.add(
+                    new Reached(majorityIndex, joinsLast ? waiting.removeLast().sinceNanos() : now));
+        }
+        while (!waiting.isEmpty() && now - waiting.peek().sinceNanos() >= PATIENCE_NANOS) {
+            overdueIndex = waiting.remove().index();
+        }
+    }
+
+    /** The holder that kept entries from being committed in the last turn, or {@link #NOBODY}. */
+    public int awaited() {
+        return awaited;
+    }
+
+    /** When a commit may go on without the holder that it waits for; {@link Long#MAX_VALUE} if it waits for none. */
+    public long wakeAtNanos() {
+        Grant grant = grantOf(awaited);
+        return grant == null ? Long.MAX_VALUE : grant.endNanos;
+    }
+
+    /** For how long commits would still wait for this follower; 0 or less if they would not. */
+    public long leftNanos(int holder, long now) {
+        Grant grant = grantOf(holder);
+        return grant == null ? 0 : grant.endNanos - now;
+    }
+
+    private boolean mayBeValid(Grant grant, long now) {
+        return areOldLeadersPending || grant.endNanos - now > 0;
+    }
+
+    private Grant grantOf(int holder) {
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).holder == holder) {
+                return grants.get(i);
+            }
+        }
+        return null;
+    }
+}

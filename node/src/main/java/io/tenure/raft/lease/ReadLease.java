@@ -1,0 +1,43 @@
+package io.tenure.raft.lease;
+
+/**
+ * A follower's read lease (docs/internals/lease.md, "Read leases"). While it is valid, the follower has every committed entry in its
+ * log. It counts from when the follower sent the stamp that a grant echoes, because the grant may have been delayed for any time.
+ */
+public final class ReadLease {
+    /** The length of a read lease. It is part of format 3, because a new leader must know what its predecessors have granted. */
+    public static final long MILLIS = 1000;
+
+    private final long trustedNanos;
+    private boolean isHeld;
+    private long endNanos;
+    private long lastDroppedStamp;
+
+    public ReadLease(ClockDrift clock) {
+        trustedNanos = clock.trustedNanos(MILLIS);
+    }
+
+    /** A leader has granted a lease for a stamp that this node has sent at {@code sentNanos}. */
+    public void onGrant(long stamp, long sentNanos) {
+        long grantedEndNanos = sentNanos + trustedNanos;
+        if (stamp > lastDroppedStamp && (!isHeld || grantedEndNanos - endNanos > 0)) {
+            isHeld = true;
+            endNanos = grantedEndNanos;
+        }
+    }
+
+    /** Ends the lease. Grants that are still on their way echo stamps up to {@code lastStamp}, and will not revive it. */
+    public void drop(long lastStamp) {
+        isHeld = false;
+        lastDroppedStamp = lastStamp;
+    }
+
+    public boolean isValid(long now) {
+        return isHeld && endNanos - now > 0;
+    }
+
+    /** When the lease ends, on this node's clock. */
+    public long endNanos() {
+        return endNanos;
+    }
+}

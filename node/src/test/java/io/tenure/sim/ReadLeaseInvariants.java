@@ -1,0 +1,116 @@
+package io.tenure.sim;
+
+import io.tenure.raft.Entry;
+import io.tenure.raft.Message;
+import io.tenure.raft.RaftLog;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import io.tenure.raft.lease.ReadLease;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** What the argument for read leases promises (docs/internals/lease.md, "Read leases"). */
+final class ReadLeaseInvariants {
+    private ReadLeaseInvariants() {}
+
+    /** A follower with a valid read lease has every committed entry in its log. */
+    static final class HolderHasAllCommitted extends Invariant {
+        private final List<SimNode> nodes;
+        private final Committed committed;
+
+        HolderHasAllCommitted(List<SimNode> nodes, Committed committed) {
+            this.nodes = nodes;
+            this.committed = committed;
+        }
+
+        @Override
+        void onTurn(SimNode turned, long firstChanged) {
+            long last = committed.lastIndex();
+            for (SimNode node : nodes) {
+                if (last > 0
+                        && node.validReadLease() != null
+                        && (node.log.lastIndex() < last || committed.contradicts(node.log, last))) {
+                    throw broken(node + " has a read lease, but not the committed entry " + last);
+                }
+            }
+        }
+    }
+
+    /** When a holder acknowledges entries, its readers already treat their keys as in limbo, or wait for them to be applied. */
+    static final class LimboBeforeAcknowledgement extends Invariant {
+        @Override
+        void onLeaving(SimNode from, Message message) {
+            Lease lease = from.validReadLease();
+            if (lease == null || !(message instanceof Message.AppendEntryReply reply)) {
+                return;
+            }
+            RaftLog log = from.raft.log();
+            long first = Math.max(lease.readIndexFloor() + 1, log.firstInWindow());
+            for (long index = first; index <= Math.min(reply.matchIndex(), log.lastIndex()); index++) {
+                Entry entry = log.entry(index);
+                boolean isCovered = entry.keyHash() == Entry.MANY_KEYS
+                        ? !lease.limbo().isEmpty()
+                                && LongStream.of(entry.keyHashes()).allMatch(lease.limbo()::contains)
+                        : entry.kind() != Entry.Kind.WRITE || lease.limbo().contains(entry.keyHash());
+                require(
+                        isCovered,
+                        "{} acknowledges entry {}, whose keys its readers do not treat as in limbo",
+                        from,
+                        index);
+            }
+        }
+    }
+
+    /** No commit waits for holders for longer than the patience of 500 ms and one grant, on the leader's clock. */
+    static final class HolderDelayIsBounded extends Invariant {
+        private static final long SLACK_NANOS = 10_000_000;
+
+        private final long[] sinceNanos;
+        private final long[] commitIndex;
+        private final boolean[] waits;
+
+        HolderDelayIsBounded(int nodes) {
+            sinceNanos = new long[nodes];
+            commitIndex = new long[nodes];
+            waits = new boolean[nodes];
+        }
+
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            int id = node.id;
+            long now = node.clock.nanoTime();
+            boolean waited = waits[id];
+            waits[id] = node.raft.awaitedHolder() >= 0;
+            if (!waited || !waits[id] || commitIndex[id] != node.raft.commitIndex() || node.pausedInTurn) {
+                sinceNanos[id] = now;
+                commitIndex[id] = node.raft.commitIndex();
+            }
+            long allowedNanos =
+                    500_000_000 + node.parameters.clockDrift().surelyPassedNanos(ReadLease.MILLIS) + SLACK_NANOS;
+            require(
+                    now - sinceNanos[id] <= allowedNanos,
+                    "{} has waited {} for node {}",
+                    node,
+                    words(() -> millis((double) (now - sinceNanos[id]))),
+                    node.raft.awaitedHolder());
+        }
+    }
+
+    /** Only a follower that its own newest configuration names has a read lease. */
+    static final class HolderIsNamed extends Invariant {
+        @Override
+        void onTurn(SimNode node, long firstChanged) {
+            if (node.validReadLease() != null) {
+                boolean isNamed = node.roster().votes(node.id)
+                        && !node.roster().isJoint()
+                        && node.raft.configuration().member(node.id).holdsReadLease();
+                require(
+                        isNamed && node.raft.role() != Role.LEADER,
+                        "{} uses a read lease as {} in {}",
+                        node,
+                        node.raft.role(),
+                        node.roster());
+            }
+        }
+    }
+}
