@@ -13,6 +13,7 @@ clusterId: local
 # Other nodes connect to `peer`, and clients connect to `client`, so both addresses must be reachable for them.
 # A member may also have a `region`, such as us-east1, and a `priority` from 0 (the default) to 100.
 # Leadership returns to the healthy member with the highest priority.
+# With `readLease: true`, a member serves linearizable reads while it follows, and every write waits for it.
 members:
   - {id: 0, peer: "127.0.0.1:7100", client: "127.0.0.1:7200"}
   - {id: 1, peer: "127.0.0.1:7101", client: "127.0.0.1:7201"}

@@ -136,6 +136,14 @@ groups:
           summary: "Member {{ $labels.instance }} cannot use its certificate files, and keeps the earlier ones."
           description: "The node would refuse to start with these files. Its log names the file and the cause."
 
+      - alert: TenureReadLeaseDelaysWrites
+        expr: sum by (job, node) (increase(tenure_read_lease_suspensions_total[15m])) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Node {{ $labels.node }} of {{ $labels.job }} holds a read lease, and delayed writes {{ $value | printf "%.0f" }} times in 15 minutes.'
+          description: "Every write waits for this node. Check its disk and network, or run kv members update with --read-lease off."
+
       - alert: TenureLeaseGaps
         expr: sum by (job) (increase(tenure_lease_gaps_total{cause="expired"}[15m])) > 2
         for: 5m

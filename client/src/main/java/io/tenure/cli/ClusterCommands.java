@@ -2,8 +2,10 @@ package io.tenure.cli;
 
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
+import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TransferResult;
+import io.tenure.client.members.Member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -121,8 +123,17 @@ final class ClusterCommands {
                 kv.printError("not done: no leader responded with latency measurements");
                 return Kv.NOT_DONE;
             }
-            PlacementTable.print(kv.out(), kv.format(), status);
+            PlacementTable.print(kv.out(), kv.format(), status, members());
             return Kv.DONE;
+        }
+
+        /** A leader of version 0.1.0 cannot list members, and has no read leases to report. */
+        private List<Member> members() {
+            try {
+                return kv.client().members();
+            } catch (InvalidRequestException e) {
+                return List.of();
+            }
         }
     }
 

@@ -178,8 +178,15 @@ final class MembersCommand extends Subcommand {
 
     @Command(
             name = "update",
-            description = {"Change a member's addresses, region or priority.", "What you do not give stays as it is."},
-            footer = {"  kv members update 3 --peer db5:7100 --client db5:7200", "  kv members update 3 --priority 10"})
+            description = {
+                "Change a member's addresses, region, priority or read lease.",
+                "What you do not give stays as it is."
+            },
+            footer = {
+                "  kv members update 3 --peer db5:7100 --client db5:7200",
+                "  kv members update 3 --priority 10",
+                "  kv members update 3 --read-lease on"
+            })
     static final class Update extends Change {
         @Parameters(paramLabel = "NODE", description = "ID of the member.")
         private String member;
@@ -199,17 +206,29 @@ final class MembersCommand extends Subcommand {
                 description = "From 0 to 100. A member with a higher priority is preferred as the leader.")
         private Integer priority;
 
+        @Option(
+                names = "--read-lease",
+                paramLabel = "on|off",
+                description =
+                        "Whether it serves linearizable reads by itself. Every write then waits for it; see 'kv placement'.")
+        private String readLease;
+
         @Override
         MemberChange change() {
-            if (peer == null && client == null && region == null && priority == null) {
-                throw new IllegalArgumentException("give at least one of --peer, --client, --region and --priority");
+            if (peer == null && client == null && region == null && priority == null && readLease == null) {
+                throw new IllegalArgumentException(
+                        "give at least one of --peer, --client, --region, --priority and --read-lease");
+            }
+            if (readLease != null && !List.of("on", "off").contains(readLease)) {
+                throw new IllegalArgumentException("--read-lease must be on or off");
             }
             return new MemberChange.Update(
                     nodeId(member),
                     Optional.ofNullable(peer),
                     Optional.ofNullable(client),
                     Optional.ofNullable(region),
-                    priority == null ? OptionalInt.empty() : OptionalInt.of(priority));
+                    priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
+                    Optional.ofNullable(readLease).map("on"::equals));
         }
     }
 

@@ -6,27 +6,39 @@ import io.tenure.client.ClusterStatus;
 import io.tenure.client.ClusterStatus.Outlook;
 import io.tenure.client.ClusterStatus.Placement;
 import io.tenure.client.ClusterStatus.Waits;
+import io.tenure.client.members.Member;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** What each node would be like as leader, for people or for programs. */
 final class PlacementTable {
     private static final List<String> COLUMNS =
             List.of("NODE", "REGION", "READ MS", "P99", "WRITE MS", "P99", "RANK", "");
+    private static final List<String> READ_LEASE_COLUMNS =
+            List.of("NODE", "READ LEASE", "ITS READS GAIN MS", "ALL WRITES LOSE MS");
     private static final double MICROS_PER_MILLI = 1000;
 
     private PlacementTable() {}
 
-    static void print(PrintWriter out, Format format, ClusterStatus status) {
+    static void print(PrintWriter out, Format format, ClusterStatus status, List<Member> members) {
+        List<Member> estimated = members.stream()
+                .filter(member -> member.readLeaseEffect().isPresent())
+                .toList();
         Placement placement = status.placement().orElseThrow();
         if (format == Format.JSON) {
-            Answers.printJson(out, json -> write(json, status.leader(), placement));
+            Answers.printJson(out, json -> {
+                write(json, status.leader(), placement);
+                writeReadLeases(json, estimated);
+            });
             return;
         }
         List<List<String>> rows = new ArrayList<>();
@@ -47,6 +59,42 @@ final class PlacementTable {
                 placement.reads() + placement.writes() > 0
                         ? "based on " + placement.reads() + " recent reads and " + placement.writes() + " recent writes"
                         : "no client has reported its latencies yet; assuming equal load near each node");
+        if (estimated.size() > 1) {
+            out.println();
+            Answers.printRows(
+                    out,
+                    Stream.concat(
+                                    Stream.of(READ_LEASE_COLUMNS),
+                                    estimated.stream().map(PlacementTable::readLeaseRow))
+                            .toList());
+        }
+    }
+
+    private static List<String> readLeaseRow(Member member) {
+        Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
+        return List.of(
+                String.valueOf(member.id()),
+                member.readLease() ? "on" : "off",
+                String.format(Locale.ROOT, "%.1f", millis(effect.readGain())),
+                String.format(Locale.ROOT, "%.1f", millis(effect.writeCost())));
+    }
+
+    private static double millis(Duration time) {
+        return TimeUnit.MICROSECONDS.convert(time) / MICROS_PER_MILLI;
+    }
+
+    private static void writeReadLeases(JsonGenerator json, List<Member> members) throws IOException {
+        json.writeArrayFieldStart("readLeases");
+        for (Member member : members) {
+            Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
+            json.writeStartObject();
+            json.writeNumberField("id", member.id());
+            json.writeBooleanField("on", member.readLease());
+            json.writeNumberField("readGainMillis", millis(effect.readGain()));
+            json.writeNumberField("writeCostMillis", millis(effect.writeCost()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static String remark(Outlook each, OptionalInt leader, OptionalInt fastest) {

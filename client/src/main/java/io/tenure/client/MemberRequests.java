@@ -10,6 +10,7 @@ import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.MemberUpdate;
 import io.tenure.protocol.proto.MembersRequest;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +93,7 @@ final class MemberRequests {
         if (update.equals(MemberChange.update(update.id()))) {
             throw new InvalidRequestException(
                     "the update of node " + update.id()
-                            + " changes nothing; set an address, the region or the priority",
+                            + " changes nothing; set an address, the region, the priority or the read lease",
                     -1,
                     -1);
         }
@@ -101,6 +102,7 @@ final class MemberRequests {
         update.clientAddress().ifPresent(wire::setClientAddress);
         update.region().ifPresent(wire::setRegion);
         update.priority().ifPresent(wire::setPriority);
+        update.readLease().ifPresent(wire::setReadLease);
         return MembersRequest.newBuilder().setUpdate(wire);
     }
 
@@ -125,7 +127,17 @@ final class MemberRequests {
                 duration(health.getPromiseLeftMillis()),
                 duration(health.getLastHeardMillis()),
                 health.getSnapshotStoredBytes(),
-                health.getSnapshotTotalBytes());
+                health.getSnapshotTotalBytes(),
+                member.getReadLease(),
+                Optional.of(health.getReadLeaseLeftMillis())
+                        .filter(millis -> millis > 0)
+                        .map(Duration::ofMillis),
+                Optional.of(health)
+                        .filter(MemberHealth::hasReadLeaseEffect)
+                        .map(MemberHealth::getReadLeaseEffect)
+                        .map(effect -> new Member.ReadLeaseEffect(
+                                Duration.of(effect.getReadGainMicros(), ChronoUnit.MICROS),
+                                Duration.of(effect.getWriteCostMicros(), ChronoUnit.MICROS))));
     }
 
     private static Member.Role role(MemberRole role) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param commit the time from then until a majority had synced it and any earlier leader's lease had expired
  * @param apply the time from then until it was applied and the response was sent
  * @param ownForce the part of {@code commit} that the leader's own fsync took, or empty if the followers finished first
- * @param closedBy the ID of the node whose fsync completed the majority
+ * @param closedBy the ID of the node whose fsync completed the majority, or of the holder of a read lease that the commit waited for after that
  */
 public record SlowWrite(
         int node,

@@ -115,8 +115,7 @@ public final class FlightRecorder {
                 .setQueueMicros(TimeUnit.NANOSECONDS.toMicros(flight.queueNanos()))
                 .setCommitMicros(TimeUnit.NANOSECONDS.toMicros(flight.commitNanos()))
                 .setApplyMicros(TimeUnit.NANOSECONDS.toMicros(flight.applyNanos()))
-                .setClosedBy(flight.times.closedBy())
-                .setWaitedForHolder(flight.times.waitedForHolder());
+                .setClosedBy(flight.times.closedBy());
         if (flight.times.ownForceNanos() != CommitTimes.NOT_FORCED) {
             told.setOwnForceMicros(TimeUnit.NANOSECONDS.toMicros(flight.times.ownForceNanos()));
         }

@@ -88,15 +88,13 @@ final class CommitTimer {
         for (; uncommitted < unclosed && turn(uncommitted).lastIndex <= commitIndex; uncommitted++) {
             Turn turn = turn(uncommitted);
             if (first != null && first.index() <= turn.lastIndex) {
-                boolean wasHeld = turn.lastIndex <= heldIndex;
                 recorder.accept(new CommitTimes(
                         first.ticket(),
                         first.index(),
                         turn.appendedAtNanos,
                         turn.ownForceNanos,
                         now,
-                        wasHeld ? holder : turn.closedBy,
-                        wasHeld));
+                        turn.lastIndex <= heldIndex ? holder : turn.closedBy));
                 first = null;
             }
         }

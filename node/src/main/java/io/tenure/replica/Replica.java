@@ -147,7 +147,7 @@ public final class Replica {
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         return new AdminRequests(
                 raft,
-                new MemberRequests(raft, upgrade, settings, dependencies.random()),
+                new MemberRequests(raft, upgrade, settings, published.placement, dependencies.random()),
                 new UserRequests(
                         raft,
                         lines,

@@ -18,7 +18,7 @@ final class FlightRecorderTest {
         long committedAt = at + (1 + commitMillis) * MILLI;
         recorder.onAnswered(
                 at,
-                new CommitTimes(0, index, at + MILLI, CommitTimes.NOT_FORCED, committedAt, closedBy, false),
+                new CommitTimes(0, index, at + MILLI, CommitTimes.NOT_FORCED, committedAt, closedBy),
                 committedAt + 2 * MILLI);
     }
 
@@ -66,7 +66,7 @@ final class FlightRecorderTest {
 
     @Test
     void whoCameAfterItsEntryIsCountedAndNotKept() {
-        recorder.onAnswered(50, new CommitTimes(0, 1, 40, 5, 60, 3, false), 70);
+        recorder.onAnswered(50, new CommitTimes(0, 1, 40, 5, 60, 3), 70);
         assertThat(recorder.writes().counts()[0]).isEqualTo(1);
         assertThat(recorder.slowest(80)).isEmpty();
     }

@@ -39,7 +39,7 @@ final class CommitTimerTest {
         timer.onMajority(2, 15);
         // Entry 11 is nobody's, as a NO-OP is.
         endTurn(300, 15, 15, ready(7, 12));
-        assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2, false));
+        assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2));
     }
 
     @Test
@@ -52,8 +52,8 @@ final class CommitTimerTest {
         endTurn(190, 4, 4, ready(9, 3));
         assertThat(told)
                 .containsExactly(
-                        new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1, false),
-                        new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2, false));
+                        new CommitTimes(7, 1, 100, CommitTimes.NOT_FORCED, 150, 1),
+                        new CommitTimes(9, 3, 150, CommitTimes.NOT_FORCED, 190, 2));
     }
 
     @Test
@@ -65,5 +65,19 @@ final class CommitTimerTest {
         timer.onMajority(1, turns);
         endTurn(9000, turns, turns, ready(7, turns - 1));
         assertThat(told).extracting(CommitTimes::appendedAtNanos).containsExactly((long) CommitTimer.TURNS_MAX);
+    }
+
+    @Test
+    void aWriteThatWaitedForTheHolderOfAReadLeaseNamesIt() {
+        List<CommitTimes> recorded = new ArrayList<>();
+        CommitTimer held = new CommitTimer(() -> 100, recorded::add);
+        held.endTurn(100, 1, 0, List.of());
+        held.onMajority(1, 1);
+        held.endTurn(150, 1, 0, List.of());
+        held.onHeld(2, 1);
+        held.endTurn(300, 2, 1, List.of(new Output.Ready(7, 1)));
+        held.onMajority(1, 2);
+        held.endTurn(350, 2, 2, List.of(new Output.Ready(8, 2)));
+        assertThat(recorded).map(CommitTimes::closedBy).containsExactly(2, 1);
     }
 }

@@ -373,7 +373,7 @@ final class RaftAgentTest {
         RaftAgent.Members members = new RaftAgent.Members(
                 new AdminRequests(
                         raft,
-                        new MemberRequests(raft, upgrade, settings, new SplittableRandom(1)),
+                        new MemberRequests(raft, upgrade, settings, published.placement, new SplittableRandom(1)),
                         new UserRequests(raft, userLines(published), upgrade, clock::get, true)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState()));

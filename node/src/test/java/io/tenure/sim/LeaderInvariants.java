@@ -197,12 +197,26 @@ final class LeaderInvariants {
         private final long[] term;
         private final long[] commitIndex;
         private final long[] since;
+        private final long[] toldTerm;
+        private final long[] toldLeaseMillis;
 
         LeaderCommits(List<SimNode> nodes) {
             this.nodes = nodes;
             this.term = new long[nodes.size()];
             this.commitIndex = new long[nodes.size()];
             this.since = new long[nodes.size()];
+            this.toldTerm = new long[nodes.size()];
+            this.toldLeaseMillis = new long[nodes.size()];
+        }
+
+        /** A voter may report a longer old lease than any that the candidate has promised itself. */
+        @Override
+        void onArrival(int from, SimNode to, Message message) {
+            if (message instanceof Message.RequestVoteReply reply && !reply.preVote() && reply.term() >= toldTerm[to.id]) {
+                toldLeaseMillis[to.id] = reply.term() == toldTerm[to.id] ? toldLeaseMillis[to.id] : 0;
+                toldTerm[to.id] = reply.term();
+                reply.oldLeases().forEach(old -> toldLeaseMillis[to.id] = Math.max(toldLeaseMillis[to.id], old.remainingMillis()));
+            }
         }
 
         @Override
@@ -227,7 +241,7 @@ final class LeaderInvariants {
             commitIndex[node.id] = committed;
             // Before the first commit, an old lease may have to run out.
             long allowed = TIMEOUTS_MAX * node.raft.timing().electionTimeoutMaxNanos()
-                    + (long) (node.raft.leasePromisedMillisMax() * NANOS_PER_MILLI);
+                    + (long) (Math.max(node.raft.leasePromisedMillisMax(), toldLeaseMillis[node.id]) * NANOS_PER_MILLI);
             require(
                     now - since[node.id] <= allowed,
                     "{} leads term {}, and has committed nothing for {}, though entries wait",

@@ -47,7 +47,12 @@ public final class MemberTable {
         if (member.snapshotTotalBytes() > 0) {
             return "receiving a snapshot: " + 100 * member.snapshotStoredBytes() / member.snapshotTotalBytes() + "%";
         }
-        return member.isLeader() ? "leader" : "";
+        if (member.isLeader()) {
+            return member.readLease() ? "leader; holds a read lease when it follows" : "leader";
+        }
+        return member.readLeaseLeft()
+                .map(left -> "read lease: " + text(left) + " left")
+                .orElse(member.readLease() ? "read lease: none at the moment" : "");
     }
 
     /** Writes the fields {@code leader} and {@code members} of a JSON object. */
@@ -70,6 +75,8 @@ public final class MemberTable {
             writeNumber(json, "lastHeardMillis", member.lastHeard().map(Duration::toMillis));
             json.writeNumberField("snapshotStoredBytes", member.snapshotStoredBytes());
             json.writeNumberField("snapshotTotalBytes", member.snapshotTotalBytes());
+            json.writeBooleanField("readLease", member.readLease());
+            writeNumber(json, "readLeaseLeftMillis", member.readLeaseLeft().map(Duration::toMillis));
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -85,6 +85,16 @@ final class Delivery {
         (operation.isLocal() ? readyHere : ready).add(operation);
     }
 
+    /** Redirects a new default read to the holder of a read lease, if one is nearer than the leader. */
+    void preferHolder(long now, Operation operation) {
+        if (operation.isRead()
+                && operation.mode == ReadMode.LEASE
+                && !known.holders().isEmpty()) {
+            operation.holder = nearest.holder(now, known.holders(), known.leader());
+            operation.mode = operation.holder == null ? ReadMode.LEASE : ReadMode.FOLLOWER;
+        }
+    }
+
     /** Goes to this node, once. */
     void submitTo(long now, Node node, Operation operation) {
         timers.set(operation, operation.deadlineNanos);
@@ -302,7 +312,11 @@ final class Delivery {
     /** Follows the member list in a node's status. */
     void onStatus(long now, ClientReply reply) {
         int before = known.version();
+        boolean hadHolders = !known.holders().isEmpty();
         known.onStatus(reply);
+        if (!hadHolders && !known.holders().isEmpty()) {
+            measure(now);
+        }
         if (known.version() != before) {
             nearest.measureSoon();
             refresh.soon(now);
@@ -389,7 +403,8 @@ final class Delivery {
             measure(now);
         }
         for (Operation operation : List.copyOf(readyHere)) {
-            Node node = nearest.choose(now, operation);
+            Node node = operation.holder == null ? nearest.choose(now, operation) : operation.holder;
+            operation.holder = null;
             if (node == null || node.state != Node.State.CONNECTED) {
                 // One after another, nodes that never respond could use up the time before a live one is tried.
                 nearest.available(now).forEach(each -> connect(now, each));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The addresses that the client knows: those that the user gave, those from leader hints, and those from the newest member list.
@@ -28,6 +29,10 @@ final class KnownNodes {
     /** The client addresses of the members, by ID. It is empty while the members have never changed. */
     private Map<Integer, String> members = Map.of();
 
+    /** The members that are granted read leases, and the leader as the latest status has named it. */
+    private Set<Integer> holders = Set.of();
+
+    private int leader = -1;
     private long configurationIndex;
     private int nextNodeId;
     /** Whether the owner supplies the member list, so that the lists in status responses are ignored. */
@@ -53,6 +58,14 @@ final class KnownNodes {
         return version;
     }
 
+    Set<Integer> holders() {
+        return holders;
+    }
+
+    int leader() {
+        return leader;
+    }
+
     boolean haveMembersChanged() {
         return configurationIndex > 0 || !selfReported.isEmpty();
     }
@@ -67,6 +80,7 @@ final class KnownNodes {
         if (isSupplied) {
             return;
         }
+        leader = status.getLeaderId() < 0 ? leader : status.getLeaderId();
         boolean isNews = status.getRemoved() && selfReported.add(status.getNodeId());
         // A removed node no longer receives the log, so its list loses a tie.
         boolean isNewest = status.getRemoved()
@@ -75,6 +89,10 @@ final class KnownNodes {
         if (isNewest) {
             configurationIndex = status.getConfigurationIndex();
             nextNodeId = status.getNextNodeId();
+            holders = status.getMembersList().stream()
+                    .filter(Member::getReadLease)
+                    .map(Member::getNodeId)
+                    .collect(Collectors.toSet());
             members = new TreeMap<>();
             for (Member member : status.getMembersList()) {
                 members.put(member.getNodeId(), member.getClientAddress());

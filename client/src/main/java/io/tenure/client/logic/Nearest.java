@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import io.tenure.protocol.proto.RoundTrip;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Which node is nearest, by measured round trips: for reads that any node may answer. Measured when such reads begin, and seldom
@@ -12,6 +13,9 @@ final class Nearest {
     private static final long FIRST_AGAIN_NANOS = 1_000_000_000L;
     /** Who is done sooner need not tell where it was. */
     private static final long TOLD_AFTER_NANOS = 3_000_000_000L;
+
+    /** A read of a key with a write in flight is slower at a holder, so a smaller gain is not worth it. */
+    private static final long HOLDER_GAIN_NANOS_MIN = 1_000_000;
 
     private static final long NANOS_PER_MICRO = 1000;
     private static final long UNSET = Long.MIN_VALUE;
@@ -78,6 +82,24 @@ final class Nearest {
             }
         }
         return best;
+    }
+
+    /** The nearest holder of a read lease, if it is connected and clearly nearer than the leader; otherwise null. */
+    Node holder(long now, Set<Integer> holders, int leader) {
+        Node best = null;
+        long leaderNanos = Long.MAX_VALUE;
+        for (Node node : nodes) {
+            boolean isMeasured = node.state == Node.State.CONNECTED && node.roundTripNanos() > 0;
+            if (node.id == leader && node.state == Node.State.CONNECTED) {
+                leaderNanos = Math.min(leaderNanos, node.roundTripNanos());
+            } else if (isMeasured && node.availableAtNanos() <= now && holders.contains(node.id)) {
+                best = best == null || rank(node) < rank(best) ? node : best;
+            }
+        }
+        // A leader that has not answered a measurement yet is farther away than a holder that has.
+        return best != null && (leaderNanos == 0 || best.roundTripNanos() < leaderNanos - HOLDER_GAIN_NANOS_MIN)
+                ? best
+                : null;
     }
 
     private static long rank(Node node) {

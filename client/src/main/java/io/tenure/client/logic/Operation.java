@@ -37,7 +37,12 @@ final class Operation {
 
     final ByteString key;
     final ByteString value;
-    final ReadMode mode;
+    /** A LEASE read becomes a FOLLOWER read if it goes to the holder of a read lease. Both are linearizable. */
+    ReadMode mode;
+
+    /** The holder that such a read is sent to first; otherwise null. */
+    Node holder;
+
     final long startedAtNanos;
     final long deadlineNanos;
 

@@ -55,7 +55,10 @@ final class Outcomes {
                         .setLeastIndex(operation.leastIndex)
                         .setAnyBytes(operation.anyBytes)
                         .setStalenessMillisMax(operation.stalenessMillisMax));
-            case SCAN -> request.setScan(operation.ofSpan.getScan().toBuilder().setLeastIndex(operation.leastIndex));
+            case SCAN ->
+                request.setScan(operation.ofSpan.getScan().toBuilder()
+                        .setMode(operation.mode)
+                        .setLeastIndex(operation.leastIndex));
             case WATCH -> request.setWatch(operation.ofSpan.getWatch());
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->

@@ -228,6 +228,7 @@ public final class RequestLogic {
                 if (operation.isAsked) {
                     delivery.numbers.asked(operation);
                 }
+                delivery.preferHolder(now, operation);
                 delivery.submit(operation);
             }
         }

@@ -18,6 +18,9 @@ import java.util.Optional;
  * @param lastHeard the age of the latest message that it has responded to, or empty if it has never responded to this leader
  * @param snapshotStoredBytes how much it has stored of the snapshot that it is receiving, or 0 if it is receiving none
  * @param snapshotTotalBytes the size of that snapshot, or 0 if it is receiving none
+ * @param readLease whether its read lease is switched on
+ * @param readLeaseLeft for how long writes would still wait for it, or empty if it has no valid read lease
+ * @param readLeaseEffect what its read lease changes or would change; empty for a learner, and until round trips are measured
  */
 public record Member(
         int id,
@@ -31,7 +34,17 @@ public record Member(
         Optional<Duration> promiseLeft,
         Optional<Duration> lastHeard,
         long snapshotStoredBytes,
-        long snapshotTotalBytes) {
+        long snapshotTotalBytes,
+        boolean readLease,
+        Optional<Duration> readLeaseLeft,
+        Optional<ReadLeaseEffect> readLeaseEffect) {
+    /**
+     * What a read lease of one voter changes, by distance alone, with the present leader and the other present holders.
+     *
+     * @param readGain how much faster a read near that voter is
+     * @param writeCost how much slower every write is
+     */
+    public record ReadLeaseEffect(Duration readGain, Duration writeCost) {}
 
     /** Whether a member votes. */
     public enum Role {

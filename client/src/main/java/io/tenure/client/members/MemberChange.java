@@ -31,7 +31,8 @@ public sealed interface MemberChange {
 
     /** Starts an update of one member. Set at least one property with the {@code with} methods. */
     static Update update(int member) {
-        return new Update(member, Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty());
+        return new Update(
+                member, Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(), Optional.empty());
     }
 
     /**
@@ -68,13 +69,15 @@ public sealed interface MemberChange {
      * @param clientAddress the {@code host:port} at which clients reach it
      * @param region its region; an empty string removes the region
      * @param priority how strongly it is preferred as the leader, from 0 to 100
+     * @param readLease whether it serves linearizable reads by itself while it follows. Every write then waits for it.
      */
     record Update(
             int id,
             Optional<String> peerAddress,
             Optional<String> clientAddress,
             Optional<String> region,
-            OptionalInt priority)
+            OptionalInt priority,
+            Optional<Boolean> readLease)
             implements MemberChange {
         /** Validates the ID and the addresses. */
         public Update {
@@ -83,26 +86,32 @@ public sealed interface MemberChange {
             clientAddress.ifPresent(address -> checkAddress("client", address));
             Objects.requireNonNull(region, "region is null");
             Objects.requireNonNull(priority, "priority is null");
+            Objects.requireNonNull(readLease, "readLease is null");
         }
 
         /** Returns a copy that sets the {@link #peerAddress}. */
         public Update withPeerAddress(String address) {
-            return new Update(id, Optional.of(address), clientAddress, region, priority);
+            return new Update(id, Optional.of(address), clientAddress, region, priority, readLease);
         }
 
         /** Returns a copy that sets the {@link #clientAddress}. */
         public Update withClientAddress(String address) {
-            return new Update(id, peerAddress, Optional.of(address), region, priority);
+            return new Update(id, peerAddress, Optional.of(address), region, priority, readLease);
         }
 
         /** Returns a copy that sets the {@link #region}. */
         public Update withRegion(String newRegion) {
-            return new Update(id, peerAddress, clientAddress, Optional.of(newRegion), priority);
+            return new Update(id, peerAddress, clientAddress, Optional.of(newRegion), priority, readLease);
         }
 
         /** Returns a copy that sets the {@link #priority}. */
         public Update withPriority(int newPriority) {
-            return new Update(id, peerAddress, clientAddress, region, OptionalInt.of(newPriority));
+            return new Update(id, peerAddress, clientAddress, region, OptionalInt.of(newPriority), readLease);
+        }
+
+        /** Returns a copy that switches the {@link #readLease} on or off. */
+        public Update withReadLease(boolean isOn) {
+            return new Update(id, peerAddress, clientAddress, region, priority, Optional.of(isOn));
         }
     }
 

@@ -2,12 +2,15 @@ package io.tenure.replica.members;
 
 import io.tenure.cluster.MemberCodec;
 import io.tenure.config.Settings;
+import io.tenure.model.PlacementState;
 import io.tenure.model.Response;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.MembersReply;
 import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.protocol.proto.ReadLeaseEffect;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.Input;
 import io.tenure.raft.Member;
@@ -18,9 +21,11 @@ import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,7 @@ public final class MemberRequests {
 
     private final Raft raft;
     private final FormatUpgrade upgrade;
+    private final PlacementState placement;
     private final RandomGenerator random;
 
     private final boolean strictLease;
@@ -41,7 +47,9 @@ public final class MemberRequests {
     private List<Integer> holdersInSettings;
 
     /** {@code random} draws the cluster UID. */
-    public MemberRequests(Raft raft, FormatUpgrade upgrade, Settings settings, RandomGenerator random) {
+    public MemberRequests(
+            Raft raft, FormatUpgrade upgrade, Settings settings, PlacementState placement, RandomGenerator random) {
+        this.placement = placement;
         strictLease = settings.strictLease();
         holdersInSettings = settings.members().stream()
                 .filter(Settings.Member::readLease)
@@ -176,6 +184,19 @@ public final class MemberRequests {
                 + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
+    private Optional<ReadLeaseEffect> effectOfReadLease(int member) {
+        return Stream.ofNullable(placement.placement().get())
+                .flatMap(forecast -> forecast.outlooks().stream())
+                .filter(outlook -> outlook.node() == member && outlook.readLease() != null)
+                .map(outlook -> ReadLeaseEffect.newBuilder()
+                        .setReadGainMicros(TimeUnit.NANOSECONDS.toMicros(
+                                outlook.readLease().readGainNanos()))
+                        .setWriteCostMicros(TimeUnit.NANOSECONDS.toMicros(
+                                outlook.readLease().writeCostNanos()))
+                        .build())
+                .findAny();
+    }
+
     private MembersReply reply(MembersRequest request, Optional<String> waitingFor) {
         Configuration current = raft.configuration();
         MembersReply.Builder reply = MembersReply.newBuilder()
@@ -183,7 +204,9 @@ public final class MemberRequests {
                 .setWaitingFor(waitingFor.orElse(""))
                 .setConfigurationIndex(current.position().index());
         for (Member member : current.members()) {
-            reply.addMembers(MemberCodec.encode(member).setHealth(MemberCodec.encode(raft.healthOf(member.id()))));
+            MemberHealth.Builder health = MemberCodec.encode(raft.healthOf(member.id())).toBuilder();
+            effectOfReadLease(member.id()).ifPresent(health::setReadLeaseEffect);
+            reply.addMembers(MemberCodec.encode(member).setHealth(health));
         }
         if (waitingFor.isEmpty() && request.hasJoin()) {
             reply.setJoinedId(ChangePlan.joined(current, request.getJoin())

@@ -139,8 +139,11 @@ public final class LeaderPlacement {
         lookedNanos = now;
         lookedCommitIndex = raft.commitIndex();
 
-        WaitForecast forecast =
-                new WaitForecast(ids, roundTrips.distances(), board.clients().get());
+        WaitForecast forecast = new WaitForecast(
+                ids,
+                members.stream().filter(Member::holdsReadLease).map(Member::id).toList(),
+                roundTrips.distances(),
+                board.clients().get());
         boolean waitsCount = byLatency && forecast.reads() + forecast.writes() >= REQUESTS_MIN;
         List<Outlook> outlooks = new ArrayList<>();
         List<Candidate> others = new ArrayList<>();
@@ -149,7 +152,12 @@ public final class LeaderPlacement {
             int id = member.id();
             Placement.Waits waits = forecast.of(id);
             outlooks.add(new Outlook(
-                    id, member.region().isEmpty() ? null : member.region(), ranks.get(id), fit.get(id), waits));
+                    id,
+                    member.region().isEmpty() ? null : member.region(),
+                    ranks.get(id),
+                    fit.get(id),
+                    waits,
+                    forecast.ofReadLease(raft.leader(), id)));
             double waitNanos = waitsCount && waits != null ? forecast.meanNanos(waits) : Double.NaN;
             Candidate candidate = new Candidate(id, fit.get(id), waitNanos);
             if (id == raft.leader()) {

@@ -1,6 +1,7 @@
 package io.tenure.replica.placement;
 
 import io.tenure.model.ClientGroup;
+import io.tenure.model.Placement.ReadLeaseEffect;
 import io.tenure.model.Placement.Waits;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,18 +10,20 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader; a write
- * adds the leader's round trip to its nearest majority. Disk and queue times are the same for any leader.
+ * Predicts the network latency for clients if a given member led. A read costs the round trip to the leader or to a nearer holder of a
+ * read lease. A write costs the round trip to the leader, and the leader's to its nearest majority and its farthest holder. Disk and queue times are the same for any leader.
  */
 final class WaitForecast {
     private final List<Integer> members;
+    private final List<Integer> holders;
     private final Distances distances;
     private final List<ClientGroup> groups;
     private final double reads;
     private final double writes;
 
     /** Rests on these groups; if none has asked for anything, on one at each member whose distances are known. */
-    WaitForecast(List<Integer> members, Distances distances, List<ClientGroup> groups) {
+    WaitForecast(List<Integer> members, List<Integer> holders, Distances distances, List<ClientGroup> groups) {
+        this.holders = holders;
         this.members = members;
         this.distances = distances;
         this.reads = groups.stream().mapToDouble(ClientGroup::reads).sum();
@@ -48,7 +51,7 @@ final class WaitForecast {
 
     /** Null if too little is known. */
     Waits of(int leader) {
-        long commitNanos = distances.toMajority(leader, members);
+        long commitNanos = commitNanos(leader, holders);
         if (commitNanos == Distances.UNKNOWN) {
             return null;
         }
@@ -60,7 +63,9 @@ final class WaitForecast {
                 return null;
             }
             // Who has only read so far tells where writes will come from, too, if nobody has written.
-            forReads.add(nanos, reads > 0 ? group.reads() : group.reads() + group.writes());
+            forReads.add(
+                    Math.min(nanos, nanosToNearestHolder(group)),
+                    reads > 0 ? group.reads() : group.reads() + group.writes());
             forWrites.add(nanos, writes > 0 ? group.writes() : group.reads() + group.writes());
         }
         return new Waits(
@@ -68,6 +73,42 @@ final class WaitForecast {
                 forReads.p99Nanos(),
                 forWrites.meanNanos() + commitNanos,
                 forWrites.p99Nanos() + commitNanos);
+    }
+
+    /** What a read lease of this member changes; null if too little is known. */
+    ReadLeaseEffect ofReadLease(int leader, int member) {
+        List<Integer> others =
+                holders.stream().filter(holder -> holder != member).toList();
+        long withoutNanos = commitNanos(leader, others);
+        long distanceNanos = distances.between(leader, member);
+        if (withoutNanos == Distances.UNKNOWN || distanceNanos == Distances.UNKNOWN) {
+            return null;
+        }
+        long readNanos = distanceNanos;
+        for (int other : others) {
+            long toOther = distances.between(member, other);
+            readNanos = toOther == Distances.UNKNOWN ? readNanos : Math.min(readNanos, toOther);
+        }
+        return new ReadLeaseEffect(readNanos, Math.max(0, distanceNanos - withoutNanos));
+    }
+
+    private long commitNanos(int leader, List<Integer> awaited) {
+        long nanos = distances.toMajority(leader, members);
+        for (int holder : awaited) {
+            long toHolder = distances.between(leader, holder);
+            nanos = nanos == Distances.UNKNOWN || toHolder == Distances.UNKNOWN
+                    ? Distances.UNKNOWN
+                    : Math.max(nanos, toHolder);
+        }
+        return nanos;
+    }
+
+    private long nanosToNearestHolder(ClientGroup group) {
+        return holders.stream()
+                .mapToLong(holder -> nanosTo(holder, group))
+                .filter(nanos -> nanos != Distances.UNKNOWN)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** The way to the leader, of many requests. */

@@ -3,6 +3,7 @@ package io.tenure.replica.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.model.ClientGroup;
+import io.tenure.model.Placement.ReadLeaseEffect;
 import io.tenure.model.Placement.Waits;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,21 @@ final class WaitForecastTest {
             1, nanos(Map.of(2, 90L)))));
 
     @Test
+    void aHolderServesTheReadsNearItAndEveryWriteWaitsForIt() {
+        ClientGroup near2 = new ClientGroup(2, 100, 100, nanos(Map.of(0, 102L, 1, 92L, 2, 2L)));
+        WaitForecast forecast = new WaitForecast(MEMBERS, List.of(2), DISTANCES, List.of(near2));
+        assertThat(forecast.of(0)).isEqualTo(waits(2, 2, 202, 202));
+        assertThat(forecast.ofReadLease(0, 2)).isEqualTo(new ReadLeaseEffect(100 * MILLI, 90 * MILLI));
+        assertThat(forecast.ofReadLease(0, 1))
+                .as("in the nearest majority")
+                .isEqualTo(new ReadLeaseEffect(10 * MILLI, 0));
+    }
+
+    @Test
     void aReadTakesTheWayToTheLeaderAndAWriteThatToItsMajorityAsWell() {
         ClientGroup near0 = new ClientGroup(0, 300, 100, nanos(Map.of(0, 1L, 1, 11L, 2, 101L)));
         ClientGroup near2 = new ClientGroup(2, 100, 100, nanos(Map.of(0, 102L, 1, 92L, 2, 2L)));
-        WaitForecast forecast = new WaitForecast(MEMBERS, DISTANCES, List.of(near0, near2));
+        WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0, near2));
         assertThat(forecast.of(0)).isEqualTo(waits((3 * 1 + 102) / 4.0, 102, (1 + 102) / 2.0 + 10, 112));
         assertThat(forecast.of(2)).isEqualTo(waits((3 * 101 + 2) / 4.0, 101, (101 + 2) / 2.0 + 90, 191));
         assertThat(forecast.meanNanos(forecast.of(0))).isEqualTo((400 * 26.25 + 200 * 61.5) / 600 * MILLI);
@@ -32,7 +44,7 @@ final class WaitForecastTest {
 
     @Test
     void withoutClientsItIsAsIfThereWereSomeAtEachMember() {
-        WaitForecast forecast = new WaitForecast(MEMBERS, DISTANCES, List.of());
+        WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of());
         assertThat(forecast.reads() + forecast.writes()).isZero();
         assertThat(forecast.of(1)).isEqualTo(waits(100 / 3.0, 90, 100 / 3.0 + 10, 100));
     }
@@ -40,7 +52,7 @@ final class WaitForecastTest {
     @Test
     void aMemberThatWasNeverThereHasNoClients() {
         Distances two = new Distances(new TreeMap<>(Map.of(0, nanos(Map.of(1, 10L)))));
-        WaitForecast forecast = new WaitForecast(MEMBERS, two, List.of());
+        WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), two, List.of());
         assertThat(forecast.of(0)).isEqualTo(waits(5, 10, 15, 20));
         assertThat(forecast.of(2)).isNull();
     }
@@ -48,22 +60,24 @@ final class WaitForecastTest {
     @Test
     void aWayThatClientsHaveNotMeasuredGoesByTheMemberNearestToThem() {
         ClientGroup near0 = new ClientGroup(0, 1, 1, nanos(Map.of(0, 5L)));
-        assertThat(new WaitForecast(MEMBERS, DISTANCES, List.of(near0)).of(2)).isEqualTo(waits(105, 105, 195, 195));
+        assertThat(new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0)).of(2))
+                .isEqualTo(waits(105, 105, 195, 195));
     }
 
     @Test
     void aFewStrayRequestsAreNotTheFarthestClients() {
         ClientGroup near0 = new ClientGroup(0, 1000, 0, nanos(Map.of(0, 1L)));
         ClientGroup near2 = new ClientGroup(2, 1, 0, nanos(Map.of(0, 100L)));
-        Waits waits = new WaitForecast(MEMBERS, DISTANCES, List.of(near0, near2)).of(0);
+        Waits waits = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0, near2)).of(0);
         assertThat(waits.readP99Nanos()).isEqualTo(MILLI);
     }
 
     @Test
     void nothingIsSaidWhileNoMajorityWasMeasured() {
         Distances none = new Distances(new TreeMap<>());
-        assertThat(new WaitForecast(MEMBERS, none, List.of()).of(0)).isNull();
-        assertThat(new WaitForecast(List.of(0), none, List.of()).of(0)).isEqualTo(waits(0, 0, 0, 0));
+        assertThat(new WaitForecast(MEMBERS, List.of(), none, List.of()).of(0)).isNull();
+        assertThat(new WaitForecast(List.of(0), List.of(), none, List.of()).of(0))
+                .isEqualTo(waits(0, 0, 0, 0));
     }
 
     private static Waits waits(double readMean, double readP99, double writeMean, double writeP99) {

@@ -1,0 +1,90 @@
+package io.tenure.client.logic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.Member;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ReadMode;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Where default reads go. Node 0 leads. */
+final class HolderReadsTest {
+    private final LogicScript script = new LogicScript(1);
+
+    @Test
+    void aDefaultReadGoesToTheNearestHolderAndNotToANearerNodeWithoutAReadLease() {
+        learn(Set.of(2), 90, 1, 20);
+        script.get("a");
+        LogicScript.Sent sent = script.next();
+        assertThat(sent.node()).isEqualTo(2);
+        assertThat(sent.request().getGet().getMode()).isEqualTo(ReadMode.FOLLOWER);
+    }
+
+    @Test
+    void aHolderThatIsNoNearerThanTheLeaderIsNotUsed() {
+        learn(Set.of(1, 2), 5, 5, 20);
+        script.get("a");
+        assertThat(script.next().request().getGet().getMode()).isEqualTo(ReadMode.LEASE);
+    }
+
+    @Test
+    void aReadThatTheHolderCannotServeGoesToTheNextNode() {
+        learn(Set.of(2), 90, 150, 1);
+        long read = script.get("a");
+        script.answer(script.next(), LogicScript.reply(2, Outcome.NOT_CURRENT));
+        LogicScript.Sent again = script.next();
+        assertThat(again.node()).isZero();
+        script.done(again);
+        assertThat(script.results.get(read)).isInstanceOf(Result.Found.class);
+    }
+
+    @Test
+    void aQuorumReadNeverGoesToAHolder() {
+        learn(Set.of(2), 90, 150, 1);
+        script.logic.get(script.now, ByteString.EMPTY, ReadMode.QUORUM, 0, Long.MAX_VALUE);
+        script.pass(0);
+        assertThat(script.next().request().getGet().getMode()).isEqualTo(ReadMode.QUORUM);
+    }
+
+    /** Has the client learn the holders from a status, and measure these round trips to the nodes. */
+    private void learn(Set<Integer> holders, long... roundTripMillis) {
+        for (int round = 0; round < 2; round++) {
+            for (int node = 0; node < 3; node++) {
+                script.logic.status(script.now, LogicScript.ADDRESSES.get(node), Long.MAX_VALUE);
+                script.pass(0);
+                script.pass(roundTripMillis[node]);
+                script.answer(script.next(), status(node, Set.of()));
+            }
+        }
+        script.logic.status(script.now, LogicScript.ADDRESSES.get(0), Long.MAX_VALUE);
+        script.pass(roundTripMillis[0]);
+        script.answer(script.next(), status(0, holders));
+        // The first read would otherwise be preceded by a periodic measurement.
+        script.logic.get(script.now, ByteString.EMPTY, ReadMode.SESSION, 0, Long.MAX_VALUE);
+        script.pass(0);
+        List.copyOf(script.sent).stream()
+                .filter(sent -> sent.request().hasGet())
+                .forEach(script::done);
+        script.sent.clear();
+    }
+
+    private static ClientReply.Builder status(int node, Set<Integer> holders) {
+        NodeStatus.Builder status = NodeStatus.newBuilder()
+                .setNodeId(node)
+                .setLeaderId(0)
+                .setConfigurationIndex(5)
+                .setNextNodeId(3);
+        for (int id = 0; id < 3; id++) {
+            status.addMembers(Member.newBuilder()
+                    .setNodeId(id)
+                    .setClientAddress(LogicScript.ADDRESSES.get(id))
+                    .setReadLease(holders.contains(id)));
+        }
+        return LogicScript.reply(node, Outcome.DONE).setStatus(status);
+    }
+}

@@ -1,0 +1,63 @@
+package io.tenure.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.config.Settings;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.MemberUpdate;
+import io.tenure.protocol.proto.MembersRequest;
+import io.tenure.raft.Member;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class ReadLeaseSettingsTest {
+    private final ClusterInMemory cluster = new ClusterInMemory();
+
+    private static Settings settings(int id, boolean readLease, String more) {
+        return Settings.parse("node.yaml", """
+                nodeId: %d
+                clusterId: test
+                members:
+                  - {id: 0, peer: "h:1", client: "h:2", readLease: %s}
+                  - {id: 1, peer: "h:3", client: "h:4", readLease: %s}
+                  - {id: 2, peer: "h:5", client: "h:6"}
+                %s
+                """.formatted(id, readLease, readLease, more));
+    }
+
+    private void start(boolean readLease, String more) {
+        IntStream.range(0, 3).forEach(id -> cluster.start(settings(id, readLease, more)));
+        cluster.shakeHands();
+    }
+
+    @Test
+    void theFirstLeaderPutsTheHoldersOfItsSettingsIntoTheLogOnce() {
+        start(true, "");
+        int holder = cluster.leader() == 0 ? 1 : 0;
+        cluster.await(() -> cluster.node(holder).published().readLease.get() != null);
+        assertThat(cluster.node(holder).raft().configuration().idsOf(Member::holdsReadLease)).containsExactly(0, 1);
+
+        long basedOn = cluster.node(holder).raft().configuration().position().index();
+        update(basedOn, holder, false);
+        cluster.passMillis(2000);
+        assertThat(cluster.node(holder).published().readLease.get()).isNull();
+    }
+
+    @Test
+    void aLeaderWithStrictLeaseRefusesAReadLease() {
+        start(false, "strictLease: true");
+        assertThat(update(0, 1, true).getReason()).contains("cannot be used with strictLease");
+    }
+
+    @Test
+    void settingsThatRuleOutReadLeasesAreRefused() {
+        assertThatThrownBy(() -> settings(0, true, "strictLease: true")).hasMessageContainingAll("strictLease", "readLease");
+        assertThatThrownBy(() -> settings(0, true, "formatMax: 2")).hasMessageContainingAll("formatMax", "format 3");
+    }
+
+    private ClientReply update(long basedOn, int member, boolean isOn) {
+        return cluster.ask(ClientRequest.newBuilder().setMembers(MembersRequest.newBuilder().setBasedOn(basedOn).setUpdate(MemberUpdate.newBuilder().setNodeId(member).setReadLease(isOn))));
+    }
+}

@@ -1,0 +1,50 @@
+package io.tenure.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.redis.RespClient;
+import io.tenure.cli.KvRun;
+import io.tenure.client.members.Member;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Read leases on whole nodes, through the commands and ports that users have. */
+final class ReadLeasesTest {
+    @Test
+    void aHolderIsSwitchedOnServesRedisReadsAndIsSwitchedOff(@TempDir Path folder) throws Exception {
+        try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
+            int holder = cluster.follower();
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe").err()).contains("must be on or off");
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "on").exitCode()).isZero();
+            ClusterWithPorts.await("a read lease", () -> KvRun.of(cluster.client(), "members").out().matches("(?s).*read lease: \\d+ ms left.*"));
+
+            try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
+                int[] writes = {0};
+                ClusterWithPorts.await("a read under the read lease", () -> {
+                    String value = "v" + ++writes[0];
+                    cluster.client().set("k", value);
+                    assertThat(redis.call("GET", "k")).contains(value);
+                    assertThat(redis.call("GET", "k")).contains(value);
+                    return !get(cluster.httpPort(holder), "/metrics").contains("\ntenure_read_lease_reads_total 0\n");
+                });
+            }
+            assertThat(get(cluster.httpPort(holder), "/metrics")).containsPattern("\ntenure_read_lease_reads_total [1-9]");
+            ClusterWithPorts.await("an estimate", () -> KvRun.of(cluster.client(), "placement").out().matches("(?s).*READ LEASE.*\n" + holder + " +on +\\d.*"));
+
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "off").exitCode()).isZero();
+            assertThat(cluster.client().members()).noneMatch(Member::readLease);
+            ClusterWithPorts.await("the end of the read lease", () -> get(cluster.httpPort(holder), "/metrics").contains("\ntenure_read_lease_remaining_seconds 0\n"));
+        }
+    }
+
+    private static String get(int port, String path) throws IOException {
+        try (InputStream body = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
