@@ -65,7 +65,7 @@ final class FollowerReads {
     /** To be answered here, linearizable, or once an index is committed. */
     void onRead(Input.ReadHere read) {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
-        if (newest && node.readLease.isValid() && size < PENDING_MAX) {
+        if (newest && node.readLease.isValid(node.now) && size < PENDING_MAX) {
             size++;
             leased.add(new Leased(read.ticket(), read.keyHash(), node.now));
         } else if (newest && node.leader == NodeState.NO_LEADER) {
@@ -126,7 +126,7 @@ final class FollowerReads {
     private void settleLeased() {
         while (!leased.isEmpty() && node.now - leased.peek().askedNanos > 0) {
             Leased read = leased.remove();
-            Lease lease = node.readLease.current();
+            Lease lease = node.currentReadLease();
             if (lease != null
                     && (read.keyHash == Entry.NO_KEY
                             ? lease.limbo().isEmpty()

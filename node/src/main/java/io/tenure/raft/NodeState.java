@@ -18,6 +18,9 @@ final class NodeState {
     /** Finding the keys of transactions means parsing them. More than this would delay a new leader's first heartbeat. */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
 
+    /** The holder of a read lease finds its limbo again whenever its log changes. */
+    private static final long HOLDER_PARSED_BYTES_MAX = 32 << 10;
+
     /** Election timeouts that a node with a full disk waits. */
     private static final int FULL_DISK_TIMEOUTS = 3;
 
@@ -107,7 +110,7 @@ final class NodeState {
         this.adaptiveTiming = new AdaptiveTiming(parameters);
         this.quickElection = new QuickElection(parameters.nodeId(), members, adaptiveTiming, random);
         this.stamps = new Stamps(random);
-        this.readLease = new HeldLease(this);
+        this.readLease = new HeldLease(parameters, members, stamps);
         this.memory = new MemoryRoom(parameters.nodeId(), members);
         this.time = new ClusterTime(recovered.time());
         this.entries = entries;
@@ -391,8 +394,16 @@ final class NodeState {
         return limboOfUncommitted(LIMBO_PARSED_BYTES_MAX);
     }
 
+    /** The read lease that readers may use from now on, or null. */
+    Lease currentReadLease() {
+        return readLease.isValid(now)
+                ? readLease.forReaders(
+                        term(), commitIndex, log.last(), () -> limboOfUncommitted(HOLDER_PARSED_BYTES_MAX))
+                : null;
+    }
+
     /** The keys of all entries after the commit index; all keys if their transactions have more than so many bytes. */
-    Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
+    private Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
         long first = commitIndex + 1;
         long last = log.lastIndex();
         if (last - first + 1 > parameters.limboKeysMax()) {

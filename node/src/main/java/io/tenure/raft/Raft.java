@@ -222,7 +222,7 @@ public final class Raft {
 
     /** The read lease that readers of this follower may use from now on, or null. Publish it before any message leaves. */
     public Lease readLease() {
-        return node.readLease.current();
+        return node.currentReadLease();
     }
 
     /** The holder of a read lease that kept entries from being committed in the last turn; negative if none did. */
