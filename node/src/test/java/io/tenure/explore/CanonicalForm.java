@@ -5,6 +5,8 @@ import io.tenure.raft.Entry;
 import io.tenure.raft.Message;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Role;
+import io.tenure.raft.lease.ClockDrift;
+import io.tenure.raft.lease.ReadLease;
 import io.tenure.raft.lease.Release;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -34,6 +36,8 @@ import java.util.TreeSet;
  *   <li>Promises, and waits for them, that have run out are left out: the core removes them before it looks.
  *   <li>Messages that wait for a disk write are a set, as those on their way are.
  *   <li>The bytes that are not acknowledged are left out: no scope comes near a limit on them.
+ *   <li>Stamps are written with their age. Their numbers are not random here ({@link Draw}). An echo that grants no read lease is
+ *       left out, and so is everything about read leases in a scope without a holder.
  *   <li>Timers that may fire at any time, and the watch on the disk, which are out of scope, are left out.
  * </ul>
  */
@@ -44,6 +48,7 @@ final class CanonicalForm {
 
     private final Map<Class<?>, List<Plan>> plans = new HashMap<>();
     private final long leaseNanos;
+    private final long readLeaseNanos;
     private final Scope scope;
     private byte[] bytes = new byte[1024];
     private int length;
@@ -54,6 +59,7 @@ final class CanonicalForm {
 
     CanonicalForm(Scope scope) {
         leaseNanos = scope.leaseMillis() * 1_000_000;
+        readLeaseNanos = new ClockDrift(scope.clockDriftMax).surelyPassedNanos(ReadLease.MILLIS);
         this.scope = scope;
     }
 
@@ -69,7 +75,10 @@ final class CanonicalForm {
             case "Transfer" -> "raft.Handover$Transfer";
             case "Promise" -> "raft.lease.Promises$Promise";
             case "Wait" -> "raft.lease.OldLeaseWait$Wait";
-            case "Lease", "LeaderLease", "OldLeaseWait", "Promises" -> "raft.lease." + simpleName;
+            case "Lease", "LeaderLease", "OldLeaseWait", "Promises", "ReadGrants", "ReadLease" ->
+                "raft.lease." + simpleName;
+            case "Grant", "Reached" -> "raft.lease.ReadGrants$" + simpleName;
+            case "Echo" -> "raft.Message$Echo";
             case "LeaseRead" -> "gateway.LeaseRead";
             default -> "raft." + simpleName;
         };
@@ -95,6 +104,8 @@ final class CanonicalForm {
         any(node.writes);
         boolean runOut = node.scope.steppedReads == 0 && node.published != null && node.published.endNanos() - now <= 0;
         any(runOut ? null : node.published);
+        any(node.holdsReadLease() ? node.publishedReadLease : null);
+        number(node.firstStamp);
         number(node.applied);
         number(node.value);
         number(node.judgedValue);
@@ -120,7 +131,7 @@ final class CanonicalForm {
     }
 
     private void any(Object value) {
-        if (value == null) {
+        if (value == null || (value instanceof Message.Echo echo && !echo.grantsReadLease())) {
             put(0);
         } else if (value instanceof Boolean bool) {
             put(bool ? 2 : 1);
@@ -165,6 +176,8 @@ final class CanonicalForm {
             Object content = read(plan.field, value);
             if (plan.field.getName().equals("held")) {
                 set((Collection<?>) content);
+            } else if (plan.field.getName().equals("stamps")) {
+                stamps(content);
             } else if (content instanceof Map<?, ?> map) {
                 map(map);
             } else if (content != null && content.getClass().isArray()) {
@@ -182,6 +195,8 @@ final class CanonicalForm {
         return switch (name) {
             case "lastHeardNanos", "hasHeard" -> !scope.preVotes;
             case "ackSeq" -> scope.quorumReads == 0 && !scope.strict;
+            case "readLease", "holders", "stamp", "stampReceivedNanos" -> !scope.holder;
+            case "isHeld" -> (long) get(object, "endNanos") - now <= 0;
             case "heard" -> leads && !isPending(now, (Map<?, ?>) get(object, "waitByHolder"));
             default -> false;
         };
@@ -203,6 +218,16 @@ final class CanonicalForm {
         number(log.firstInWindow());
         for (long index = log.firstInWindow(); index <= log.lastIndex(); index++) {
             number(Entries.code(log.entry(index)));
+        }
+    }
+
+    /** The ring is long, and only the slots of the stamps that this life has sent are in use. */
+    private void stamps(Object stamps) {
+        long[] sentNanos = (long[]) get(stamps, "sentNanos");
+        long last = (long) get(stamps, "last");
+        number(last);
+        for (long stamp = (long) get(stamps, "first"); sentNanos != null && stamp <= last; stamp++) {
+            point(sentNanos[(int) (stamp % sentNanos.length)], Treatment.TIME_WITHIN_READ_LEASE);
         }
     }
 
@@ -269,6 +294,7 @@ final class CanonicalForm {
             case TIME_AS_IT_IS -> number(value == 0 ? 0 : value - now);
             case TIME -> number(Math.max(value - now, 0));
             case TIME_WITHIN_LEASE -> number(Math.max(value - now, -leaseNanos - 1));
+            case TIME_WITHIN_READ_LEASE -> number(Math.max(value - now, -readLeaseNanos));
             default -> number(Math.max(value, durableWrite) - nextWrite);
         }
     }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Finds every state that can be reached within a scope, and checks the invariants in each. A state is a row of numbers:
@@ -126,6 +128,11 @@ final class Explorer {
                 locals.outcomes(),
                 histories.size(),
                 System.nanoTime() - begin);
+    }
+
+    /** Whether the run has found a node in such a state. */
+    boolean hasFound(Predicate<Facts> test) {
+        return IntStream.range(0, locals.states()).mapToObj(locals::facts).anyMatch(test);
     }
 
     private Map<Bound, Long> leftOut() {

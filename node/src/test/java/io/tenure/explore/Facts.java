@@ -32,7 +32,9 @@ final class Facts {
     final int tearable;
     /** Term of the lease that readers may use at this moment, or -1. */
     final long leaseTerm;
-    /** Number of the value that a lease read at this moment answers; -1 if it may not answer. */
+    /** Whether readers may use a read lease at this moment. */
+    final boolean holdsReadLease;
+    /** Number of the value that a read under either kind of lease answers at this moment; -1 if it may not answer. */
     final int readable;
     /** Term of the longest lease ever published, if that has not run out; or -1. */
     final long claimTerm;
@@ -67,9 +69,8 @@ final class Facts {
         Lease lease = run.published;
         boolean leased = lease != null && lease.endNanos() - run.now > 0;
         leaseTerm = leased ? lease.term() : -1;
-        boolean readableNow = leased
-                && run.applied >= lease.readIndexFloor()
-                && !lease.limbo().contains(NodeRun.KEY_HASH);
+        holdsReadLease = run.holdsReadLease();
+        boolean readableNow = (leased && covers(lease, run)) || (holdsReadLease && covers(run.publishedReadLease, run));
         readable = readableNow ? run.value : -1;
         claimTerm = run.isClaimed() ? run.claimTerm : -1;
         Owed owed = run.owed();
@@ -84,6 +85,10 @@ final class Facts {
                         ? Event.Step.APPLY_ENTRY
                         : Event.Step.ADVANCE_AND_ANSWER;
         checkLimbo(run);
+    }
+
+    private static boolean covers(Lease lease, NodeRun run) {
+        return run.applied >= lease.readIndexFloor() && !lease.limbo().contains(NodeRun.KEY_HASH);
     }
 
     private static int tearable(NodeRun run) {
@@ -118,7 +123,8 @@ final class Facts {
     public String toString() {
         return role + " in term " + term + ", log " + Entries.toText(log) + " committed to " + commit + ", disk term "
                 + durableTerm + " " + Entries.toText(platter) + (writes > 0 ? " and " + writes + " under way" : "")
-                + (leaseTerm >= 0 ? ", leased" : "") + (readable >= 0 ? ", reads " + readable : "")
+                + (leaseTerm >= 0 ? ", leased" : "") + (holdsReadLease ? ", read lease" : "")
+                + (readable >= 0 ? ", reads " + readable : "")
                 + (idle ? "" : ", " + phase);
     }
 }

@@ -364,6 +364,7 @@ record History(
         for (Facts each : all) {
             checkBacking(each, all);
             checkTime(each);
+            checkHolder(each);
             require(
                     each.leaseTerm < 0 || each.leaseTerm >= last,
                     "LeaseDisjointFromCommit",
@@ -376,6 +377,16 @@ record History(
                     checkMatching(all[i], all[j].log);
                 }
             }
+        }
+    }
+
+    private void checkHolder(Facts node) {
+        if (node.holdsReadLease) {
+            require(
+                    Entries.prefix(node.log, Entries.length(committed)) == committed,
+                    "HolderHasAllCommitted",
+                    node,
+                    "holds a read lease without all of " + Entries.toText(committed));
         }
     }
 

@@ -290,7 +290,7 @@ final class LocalStates {
                 append.leaseMillis(),
                 append.leaseEpoch(),
                 1,
-                null,
+                append.echo(),
                 append.timeMillis());
         return messageId(deliver.from(), receivers.get(message), plain);
     }

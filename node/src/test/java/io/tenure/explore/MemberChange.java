@@ -24,22 +24,22 @@ enum MemberChange {
         this.newVoters = newVoters;
     }
 
-    Configuration before() {
-        return configuration(oldVoters);
+    Configuration before(boolean hasHolder) {
+        return configuration(oldVoters, hasHolder);
     }
 
-    Configuration joint() {
-        return configuration(newVoters);
+    Configuration joint(boolean hasHolder) {
+        return configuration(newVoters, hasHolder);
     }
 
-    private Configuration configuration(int newHalf) {
+    private Configuration configuration(int newHalf, boolean hasHolder) {
         List<Member> members = new ArrayList<>();
         for (int id = 0; id < Scope.NODES; id++) {
             boolean isNew = (newHalf >> id & 1) != 0;
             Member.Role role = (oldVoters >> id & 1) != 0
                     ? (isNew ? Member.Role.VOTER : Member.Role.OUTGOING)
                     : (isNew ? Member.Role.INCOMING : Member.Role.LEARNER);
-            members.add(new Member(id, role, "peer:1", "client:1", "", 0, 0, false));
+            members.add(new Member(id, role, "peer:1", "client:1", "", 0, 0, hasHolder && id == Scope.HOLDER));
         }
         return Configuration.founding(members);
     }

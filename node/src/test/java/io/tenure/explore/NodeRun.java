@@ -80,6 +80,7 @@ final class NodeRun {
 
     // What readers and the applier share.
     Lease published;
+    Lease publishedReadLease;
     long applied;
     int value;
     final ArrayDeque<Batch> batches = new ArrayDeque<>();
@@ -89,6 +90,9 @@ final class NodeRun {
     int judgedValue;
 
     LeaseReadSteps read;
+
+    /** The first stamp of this life. It is above all stamps of earlier lives. */
+    long firstStamp = 1;
 
     // The god's notes: the longest lease ever published.
     long claimTerm = -1;
@@ -113,7 +117,7 @@ final class NodeRun {
         } else if (event instanceof Event.Propose propose) {
             turn(new Input.Propose(propose.number(), Entries.write(propose.number(), raft.currentTerm())));
         } else if (event instanceof Event.Change) {
-            turn(new Input.Reconfigure(scope.change.joint()));
+            turn(new Input.Reconfigure(scope.change.joint(scope.holder)));
         } else if (event instanceof Event.AskQuorum) {
             turn(scope.conditions ? judge() : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
         } else if (event instanceof Event.DiskDone) {
@@ -177,7 +181,7 @@ final class NodeRun {
         if (scope.steppedReads == 0) {
             publish();
             handOver();
-        } else if (Objects.equals(raft.lease(), published)) {
+        } else if (Objects.equals(raft.lease(), published) && Objects.equals(raft.readLease(), publishedReadLease)) {
             handOver();
         } else {
             phase = Phase.TO_PUBLISH;
@@ -198,6 +202,7 @@ final class NodeRun {
 
     private void publish() {
         published = raft.lease();
+        publishedReadLease = raft.readLease();
         if (published != null && published.endNanos() - now > 0) {
             boolean later = !isClaimed() || published.endNanos() - claimEndNanos > 0;
             claimEndNanos = later ? published.endNanos() : claimEndNanos;
@@ -279,6 +284,9 @@ final class NodeRun {
         entriesSet = 0;
         read = null;
         published = null;
+        publishedReadLease = null;
+        Object stamps = CanonicalForm.get(CanonicalForm.get(raft, "node"), "stamps");
+        firstStamp = Math.max(firstStamp, (long) CanonicalForm.get(stamps, "last") + 1);
         phase = Phase.IDLE;
         start(Math.min(noted, platter.size()));
     }
@@ -295,12 +303,13 @@ final class NodeRun {
                 scope.parametersOf(id),
                 new Recovered(hardState, commitIndex, log, notedTime, committed, null),
                 LineEncoder.FOR_CORE,
-                new Draw(),
+                new Draw(firstStamp),
                 now);
         // The scope begins after the first election of a cluster, which needs everybody.
         scope.parametersOf(id).founding().ids().forEach(peer -> raft.step(now, new Input.KnownEmpty(peer)));
         raft.step(now, new Input.Deadlines(scope.deadlines));
         applied = commitIndex;
+        tellApplied();
         value = 0;
         for (int index = 1; index <= commitIndex; index++) {
             set(platter.get(index - 1));
@@ -317,6 +326,7 @@ final class NodeRun {
 
     private void answer(Batch batch) {
         applied += batch.entries().size();
+        tellApplied();
         for (Output.Ready ready : batch.ready()) {
             if (ready.index() > applied) {
                 throw new Violation(
@@ -329,6 +339,18 @@ final class NodeRun {
                 effects.acknowledged.add(ready.index());
             }
         }
+    }
+
+    /** A core sends stamps only if it is told what is applied. Those of other nodes than the holder would only add states. */
+    private void tellApplied() {
+        if (scope.holder && id == Scope.HOLDER) {
+            raft.step(now, new Input.Applied(applied));
+        }
+    }
+
+    /** Whether readers may use a read lease at this moment. */
+    boolean holdsReadLease() {
+        return publishedReadLease != null && publishedReadLease.endNanos() - now > 0;
     }
 
     /** Whether the longest lease that was ever published has not run out by this node's clock. */

@@ -8,6 +8,8 @@ import java.util.List;
 /** What is explored: everything that can happen within these bounds. */
 final class Scope {
     static final int NODES = 3;
+    /** The node that holds a read lease, if the scope has one. */
+    static final int HOLDER = 0;
     /** As many as there may be. */
     static final int ANY = -1;
 
@@ -49,6 +51,9 @@ final class Scope {
     /** Neither reads nor writes without a lease. */
     boolean strict;
 
+    /** Whether the first configuration names {@link #HOLDER} as the holder of a read lease. */
+    boolean holder;
+
     /** A leader may begin this change whenever its log lacks it. */
     MemberChange change = MemberChange.NONE;
 
@@ -60,9 +65,21 @@ final class Scope {
 
     private static final long TICK_MILLIS = 100;
 
+    /** A read lease has a fixed length. It outlasts one such step, and after two it has ended at the holder and at the leader. */
+    private static final long HOLDER_TICK_MILLIS = 600;
+
+    private long tickMillis() {
+        return holder ? HOLDER_TICK_MILLIS : TICK_MILLIS;
+    }
+
+    /** How many of {@link LocalStates#RENAMINGS} lead to equivalent states. The first two keep the holder's name. */
+    int renamings() {
+        return distinct ? 1 : holder ? 2 : LocalStates.RENAMINGS.length;
+    }
+
     /** What a clock of this rate counts in one step of real time. */
     long tickNanos(int rate) {
-        return Math.round(TICK_MILLIS * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
+        return Math.round(tickMillis() * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
     }
 
     /** The most that a clock counts in one. */
@@ -71,13 +88,13 @@ final class Scope {
     }
 
     long leaseMillis() {
-        return leaseTicks * TICK_MILLIS;
+        return leaseTicks * tickMillis();
     }
 
     Parameters parametersOf(int node) {
         return new Parameters(
                 node,
-                change.before(),
+                change.before(holder),
                 new Timing(tickNanos(-1), leaseMillis(), 1, NEVER_NANOS),
                 false,
                 new ClockDrift(clockDriftMax),
@@ -110,6 +127,7 @@ final class Scope {
             case "--quorum-reads" -> quorumReads = value;
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
+            case "--holder" -> holder = value != 0;
             case "--change" -> {
                 if (value >= CHANGES.size()) {
                     return false;
@@ -136,6 +154,7 @@ final class Scope {
                 + (preVotes ? "by message" : "all given") + ", disk " + (slowDisk ? "slow" : "at once") + ", "
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
+                + (holder ? ", one holder of a read lease" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }
 }

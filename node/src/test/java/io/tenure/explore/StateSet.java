@@ -68,7 +68,7 @@ final class StateSet {
         this.locals = locals;
         this.histories = histories;
         this.broad = scope.broad;
-        this.renamings = scope.distinct ? 1 : LocalStates.RENAMINGS.length;
+        this.renamings = scope.renamings();
     }
 
     /** Adds a state, and marks those that it covers; false if it is covered itself. */

@@ -14,6 +14,8 @@ enum Treatment {
     TIME_AS_IT_IS,
     /** Distance from now; all that have passed for longer than a lease are equal. */
     TIME_WITHIN_LEASE,
+    /** Distance from now; all that have passed for longer than a leader counts a read lease are equal. */
+    TIME_WITHIN_READ_LEASE,
     /** Distance from the number of the next disk write; all that are complete are equal. */
     WRITE_NUMBER;
 
@@ -28,6 +30,9 @@ enum Treatment {
                 "LeaderLease.ackEndNanos",
                 "Promises.unknownUntilNanos",
                 "Promise.deadlineNanos",
+                "ReadLease.endNanos",
+                "Grant.endNanos",
+                "Grant.suspendedUntilNanos",
                 "Wait.deadlineNanos")) {
             treatments.put(name, TIME);
         }
@@ -39,6 +44,9 @@ enum Treatment {
                 "LeaderLease.ackSendNanos",
                 "LeaderLease.sentNanos")) {
             treatments.put(name, TIME_WITHIN_LEASE);
+        }
+        for (String name : List.of("Progress.stampReceivedNanos", "Reached.sinceNanos")) {
+            treatments.put(name, TIME_WITHIN_READ_LEASE);
         }
         for (String name : List.of(
                 "Lease.endNanos", "LeaseRead.readNanos", "ClusterTime.countedNanos", "ClusterTime.leaseEndNanos")) {
@@ -60,13 +68,20 @@ enum Treatment {
         return List.of(
                 "NodeState.parameters",
                 "NodeState.random",
-                "NodeState.stamps", // nobody reads at followers here
-                "NodeState.appliedIndex",
-                "NodeState.unapplied", // nothing is told of appliers here
+                "NodeState.stamps", // written as a part of the read lease
+                "NodeState.appliedIndex", // as the store's, if the core is told of it at all
+                "NodeState.unapplied", // no scope comes near the limit on it
                 "NodeState.acknowledgedInTerm", // matters only if an applier lags
                 "Raft.reads",
                 "NodeState.truncatedFrom",
-                "Progress.stamp",
+                "HeldLease.members", // as the node's own
+                "HeldLease.limbo", // this and the next two only cache what the log says
+                "HeldLease.limboCommitIndex",
+                "HeldLease.limboLast",
+                "ReadHolders.node",
+                "ReadHolders.followers",
+                "ReadGrants.matchIndexOf",
+                "Echo.commitIndex", // only for bounded reads and rejoining, which are out of scope
                 "LeaderReads.node",
                 "Replication.vouches",
                 "NodeState.entries",
