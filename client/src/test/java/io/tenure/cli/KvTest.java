@@ -319,8 +319,9 @@ class KvTest {
                 .startsWith("{\"leader\":1,\"fastest\":0,\"reads\":300,\"writes\":100,\"nodes\":[{\"id\":0,"
                         + "\"region\":\"us-east1\",\"rank\":2,\"fit\":true,\"readMeanMillis\":93.0,"
                         + "\"readP99Millis\":100.0,\"writeMeanMillis\":126.0,\"writeP99Millis\":133.0}")
-                .endsWith("{\"id\":2,\"region\":null,\"rank\":0,\"fit\":false,\"readMeanMillis\":null,"
-                        + "\"readP99Millis\":null,\"writeMeanMillis\":null,\"writeP99Millis\":null}],\"readLeases\":[]}\n");
+                .endsWith(
+                        "{\"id\":2,\"region\":null,\"rank\":0,\"fit\":false,\"readMeanMillis\":null,"
+                                + "\"readP99Millis\":null,\"writeMeanMillis\":null,\"writeP99Millis\":null}],\"readLeases\":[]}\n");
     }
 
     private static Outlook.Builder outlook(int node, int read, int readP99, int write, int writeP99) {

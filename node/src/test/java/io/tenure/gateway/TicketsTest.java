@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 final class TicketsTest {
     @Test
     void aResponseForAnEarlierUseOfASlotFindsNothing() {
-        ClientGateway.Client client = new GatewayFixture(new GatewayLimits(10, 10, 8, 8, 8)).gateway.connect(GatewayFixture.CALLER, reply -> {});
+        ClientGateway.Client client = new GatewayFixture(new GatewayLimits(10, 10, 8, 8, 8))
+                .gateway.connect(GatewayFixture.CALLER, reply -> {});
         Tickets tickets = new Tickets(1);
         long first = tickets.take(client, 1, Tickets.Kind.GET, 0, 0);
         tickets.release(tickets.find(first));

@@ -37,7 +37,8 @@ final class ReadLeaseSettingsTest {
         start(true, "");
         int holder = cluster.leader() == 0 ? 1 : 0;
         cluster.await(() -> cluster.node(holder).published().readLease.get() != null);
-        assertThat(cluster.node(holder).raft().configuration().idsOf(Member::holdsReadLease)).containsExactly(0, 1);
+        assertThat(cluster.node(holder).raft().configuration().idsOf(Member::holdsReadLease))
+                .containsExactly(0, 1);
 
         long basedOn = cluster.node(holder).raft().configuration().position().index();
         update(basedOn, holder, false);
@@ -53,11 +54,15 @@ final class ReadLeaseSettingsTest {
 
     @Test
     void settingsThatRuleOutReadLeasesAreRefused() {
-        assertThatThrownBy(() -> settings(0, true, "strictLease: true")).hasMessageContainingAll("strictLease", "readLease");
+        assertThatThrownBy(() -> settings(0, true, "strictLease: true"))
+                .hasMessageContainingAll("strictLease", "readLease");
         assertThatThrownBy(() -> settings(0, true, "formatMax: 2")).hasMessageContainingAll("formatMax", "format 3");
     }
 
     private ClientReply update(long basedOn, int member, boolean isOn) {
-        return cluster.ask(ClientRequest.newBuilder().setMembers(MembersRequest.newBuilder().setBasedOn(basedOn).setUpdate(MemberUpdate.newBuilder().setNodeId(member).setReadLease(isOn))));
+        return cluster.ask(ClientRequest.newBuilder()
+                .setMembers(MembersRequest.newBuilder()
+                        .setBasedOn(basedOn)
+                        .setUpdate(MemberUpdate.newBuilder().setNodeId(member).setReadLease(isOn))));
     }
 }

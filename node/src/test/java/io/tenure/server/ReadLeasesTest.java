@@ -19,9 +19,15 @@ final class ReadLeasesTest {
     void aHolderIsSwitchedOnServesRedisReadsAndIsSwitchedOff(@TempDir Path folder) throws Exception {
         try (ClusterWithPorts cluster = new ClusterWithPorts(folder, 3, "")) {
             int holder = cluster.follower();
-            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe").err()).contains("must be on or off");
-            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "on").exitCode()).isZero();
-            ClusterWithPorts.await("a read lease", () -> KvRun.of(cluster.client(), "members").out().matches("(?s).*read lease: \\d+ ms left.*"));
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "maybe")
+                            .err())
+                    .contains("must be on or off");
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "on")
+                            .exitCode())
+                    .isZero();
+            ClusterWithPorts.await(
+                    "a read lease",
+                    () -> KvRun.of(cluster.client(), "members").out().matches("(?s).*read lease: \\d+ ms left.*"));
 
             try (RespClient redis = new RespClient(cluster.redisPort(holder))) {
                 int[] writes = {0};
@@ -33,17 +39,28 @@ final class ReadLeasesTest {
                     return !get(cluster.httpPort(holder), "/metrics").contains("\ntenure_read_lease_reads_total 0\n");
                 });
             }
-            assertThat(get(cluster.httpPort(holder), "/metrics")).containsPattern("\ntenure_read_lease_reads_total [1-9]");
-            ClusterWithPorts.await("an estimate", () -> KvRun.of(cluster.client(), "placement").out().matches("(?s).*READ LEASE.*\n" + holder + " +on +\\d.*"));
+            assertThat(get(cluster.httpPort(holder), "/metrics"))
+                    .containsPattern("\ntenure_read_lease_reads_total [1-9]");
+            ClusterWithPorts.await(
+                    "an estimate",
+                    () -> KvRun.of(cluster.client(), "placement")
+                            .out()
+                            .matches("(?s).*READ LEASE.*\n" + holder + " +on +\\d.*"));
 
-            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "off").exitCode()).isZero();
+            assertThat(KvRun.of(cluster.client(), "members", "update", "" + holder, "--read-lease", "off")
+                            .exitCode())
+                    .isZero();
             assertThat(cluster.client().members()).noneMatch(Member::readLease);
-            ClusterWithPorts.await("the end of the read lease", () -> get(cluster.httpPort(holder), "/metrics").contains("\ntenure_read_lease_remaining_seconds 0\n"));
+            ClusterWithPorts.await(
+                    "the end of the read lease",
+                    () -> get(cluster.httpPort(holder), "/metrics")
+                            .contains("\ntenure_read_lease_remaining_seconds 0\n"));
         }
     }
 
     private static String get(int port, String path) throws IOException {
-        try (InputStream body = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+        try (InputStream body =
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -212,10 +212,14 @@ final class LeaderInvariants {
         /** A voter may report a longer old lease than any that the candidate has promised itself. */
         @Override
         void onArrival(int from, SimNode to, Message message) {
-            if (message instanceof Message.RequestVoteReply reply && !reply.preVote() && reply.term() >= toldTerm[to.id]) {
+            if (message instanceof Message.RequestVoteReply reply
+                    && !reply.preVote()
+                    && reply.term() >= toldTerm[to.id]) {
                 toldLeaseMillis[to.id] = reply.term() == toldTerm[to.id] ? toldLeaseMillis[to.id] : 0;
                 toldTerm[to.id] = reply.term();
-                reply.oldLeases().forEach(old -> toldLeaseMillis[to.id] = Math.max(toldLeaseMillis[to.id], old.remainingMillis()));
+                reply.oldLeases()
+                        .forEach(old ->
+                                toldLeaseMillis[to.id] = Math.max(toldLeaseMillis[to.id], old.remainingMillis()));
             }
         }
 

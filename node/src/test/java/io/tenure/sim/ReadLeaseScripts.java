@@ -187,7 +187,7 @@ final class ReadLeaseScripts {
             script.cluster.write(1);
             reader.read(0, ReadMode.FOLLOWER, 0);
             script.cluster.await("the holder has responded", reader::isIdle);
-            script.cluster.pass(i % 2 * 10);
+            script.cluster.pass(i % 2 * 10L);
             reader.read(0, ReadMode.FOLLOWER, 0);
             script.cluster.await("the holder has responded again", reader::isIdle);
         }
