@@ -139,7 +139,8 @@ final class RequestGate {
                 + (update.hasPeerAddress() ? " peer=" + update.getPeerAddress() : "")
                 + (update.hasClientAddress() ? " client=" + update.getClientAddress() : "")
                 + (update.hasRegion() ? " region=" + update.getRegion() : "")
-                + (update.hasPriority() ? " priority=" + update.getPriority() : "");
+                + (update.hasPriority() ? " priority=" + update.getPriority() : "")
+                + (update.hasReadLease() ? " readLease=" + update.getReadLease() : "");
     }
 
     private static String describe(UsersRequest request) {
