@@ -27,7 +27,7 @@ public final class NodeTls {
     private static final long RECONNECT_PAUSE_MILLIS = 500;
 
     /** An estimate of the memory that an engine, its session and its ciphers use. */
-    private static final int ENGINE_BYTES = 12 << 10;
+    private static final long ENGINE_BYTES = 12 << 10;
 
     /** The JVM uses the CPU's AES instructions only in code that its second compiler has compiled, which takes so many calls. */
     private static final int WARMUP_RECORDS = 12_000;
