@@ -24,6 +24,7 @@ import io.tenure.bench.measure.geo.GeoClientCommand;
 import io.tenure.bench.measure.geo.GeoCommand;
 import io.tenure.bench.measure.geo.GeoReportCommand;
 import io.tenure.bench.measure.redis.CompareRedisCommand;
+import io.tenure.bench.security.SecurityCommand;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.TenureVersion;
 import picocli.CommandLine;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
             ChaosCommand.class,
             TransactionsCommand.class,
             MembersCommand.class,
+            SecurityCommand.class,
             FlipsCommand.class,
             BigDataCommand.class,
             BackupCommand.class,

@@ -128,6 +128,21 @@ final class BenchTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "reconnect --rounds 0       | --rounds must be at least 1",
+                "cost --old-build absent    | security: only migrate takes --old-build",
+                "migrate --old-build absent | node.jar is missing; build that checkout"
+            })
+    void securityExitsWith2IfItCannotRun(String arguments, String complaint) {
+        StringWriter err = new StringWriter();
+        CommandLine command = Bench.commandLine().setErr(new PrintWriter(err, true));
+        assertThat(command.execute(("security " + arguments).split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(complaint);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
                 "no.jar                 | there is no file no.jar",
                 "no.jar --rounds 0      | --rounds, --kills and --seconds must be greater than 0",
                 "no.jar --figures speed | expected one of [LATENCY, READS, WRITES, FAILOVER]",

@@ -8,6 +8,7 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.WriteResult;
+import io.tenure.client.security.Credentials;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster of ours, through the SDK as everybody uses it. */
@@ -23,6 +24,11 @@ public final class TenureTarget implements Target {
     /** Makes a client of the cluster with these client addresses, {@code "host:port,host:port"}. */
     public static TenureTarget connect(String addresses) {
         return connect(addresses, ReadOptions.of(ReadMode.LEASE));
+    }
+
+    /** The same with these credentials, instead of those in the environment. */
+    public static TenureTarget connect(String addresses, Credentials credentials) {
+        return of(TenureClient.connect(addresses, credentials), ReadOptions.of(ReadMode.LEASE));
     }
 
     /** The same, reading in this way. */

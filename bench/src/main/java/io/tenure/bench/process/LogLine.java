@@ -27,7 +27,9 @@ public record LogLine(List<Effect> effects, boolean isSwitch, boolean needsSwitc
         if (isSwitch || (termAt == 1 && words[0].equals("NO-OP"))) {
             return Optional.of(new LogLine(List.of(), isSwitch, false));
         }
-        if ((termAt == 2 && line.startsWith("FORMAT 3 ")) || line.startsWith("MEMBERS uid=")) {
+        if ((termAt == 2 && line.startsWith("FORMAT 3 "))
+                || line.startsWith("MEMBERS uid=")
+                || words[0].equals("USER")) {
             return Optional.of(new LogLine(List.of(), false, true));
         }
         boolean isTransaction = words[0].equals("TXN");

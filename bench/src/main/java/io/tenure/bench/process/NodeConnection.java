@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
+import javax.net.SocketFactory;
 
 /**
  * A client's connection to one node and no other, which the SDK does not offer: it follows the leader, and its status
@@ -25,7 +26,7 @@ import java.time.Duration;
 public final class NodeConnection implements Closeable {
     private static final int REPLY_BYTES_MAX = Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
 
@@ -41,6 +42,12 @@ public final class NodeConnection implements Closeable {
      * @throws IOException if there is no node, or it refuses, naming its reason
      */
     public NodeConnection(HostPort address, Duration timeout) throws IOException {
+        this(address, timeout, SocketFactory.getDefault());
+    }
+
+    /** The same with a socket from {@code sockets}, which may use TLS. */
+    NodeConnection(HostPort address, Duration timeout, SocketFactory sockets) throws IOException {
+        socket = sockets.createSocket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) timeout.toMillis());

@@ -8,12 +8,14 @@ import io.tenure.protocol.proto.StatusRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.SocketFactory;
 
 /** Asks one node for its view of itself, over a connection that it keeps while it works. Thread-safe. */
 public final class NodeStatusProbe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final HostPort address;
+    private SocketFactory sockets = SocketFactory.getDefault();
     private NodeConnection connection;
     private long asked;
 
@@ -26,7 +28,7 @@ public final class NodeStatusProbe {
     public synchronized Optional<NodeStatus> ask() {
         try {
             if (connection == null) {
-                connection = new NodeConnection(address, TIMEOUT);
+                connection = new NodeConnection(address, TIMEOUT, sockets);
             }
             asked++;
             connection.send(ClientRequest.newBuilder()
@@ -43,6 +45,12 @@ public final class NodeStatusProbe {
             close();
             return Optional.empty();
         }
+    }
+
+    /** Drops the connection, and makes the next ones with these sockets. */
+    synchronized void connectWith(SocketFactory newSockets) {
+        close();
+        sockets = newSockets;
     }
 
     /** Drops the connection; the next question makes another one. */

@@ -1,5 +1,6 @@
 package io.tenure.bench.process;
 
+import io.tenure.client.security.Credentials;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
@@ -20,14 +21,18 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 
 /**
  * A cluster of node processes on this machine, on free ports of the loopback address. One thread controls it. However it
  * ends, its processes end with it: by {@link #close}, or with this JVM.
  */
 public final class ProcessCluster implements AutoCloseable {
+    static final String CLUSTER_ID = "processes";
+
     private static final Duration TERM_PATIENCE = Duration.ofSeconds(20);
     private static final String LOOPBACK = "127.0.0.1:";
 
@@ -129,15 +134,26 @@ public final class ProcessCluster implements AutoCloseable {
      * @param lines of YAML besides those that name nodes, addresses and folder
      */
     public void changeSettings(List<String> lines) throws IOException {
+        changeSettings(id -> lines);
+    }
+
+    /** The same with settings that depend on the node's ID. Each node must get the same number of lines. */
+    public void changeSettings(IntFunction<List<String>> lines) throws IOException {
         for (int id : ids()) {
             Path file = settingsFile(id);
             List<String> own = Files.readAllLines(file);
             List<String> changed =
                     new ArrayList<>(own.subList(0, own.size() - plan.settings().size()));
-            changed.addAll(lines);
+            changed.addAll(lines.apply(id));
             Files.write(file, changed);
         }
-        plan = new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder(), lines, plan.jvmOptions());
+        plan = new ClusterPlan(plan.nodes(), plan.nodeJar(), plan.folder(), lines.apply(0), plan.jvmOptions());
+    }
+
+    /** From now on, asks the present nodes for their status over TLS, with the certificate that these files hold now. */
+    public void useTls(Credentials credentials) throws IOException {
+        SocketFactory sockets = ClusterCertificates.sockets(credentials);
+        nodes.values().forEach(node -> node.probe.connectWith(sockets));
     }
 
     private Path settingsFile(int id) {
@@ -157,7 +173,7 @@ public final class ProcessCluster implements AutoCloseable {
     private void writeSettings(int id, List<String> members) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("nodeId: " + id);
-        lines.add("clusterId: processes");
+        lines.add("clusterId: " + CLUSTER_ID);
         lines.addAll(members);
         lines.add("dataDir: '"
                 + surroundings.dataDir(id, plan.folder()).toString().replace("'", "''") + "'");

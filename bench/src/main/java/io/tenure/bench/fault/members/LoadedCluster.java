@@ -12,6 +12,7 @@ import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.MemberChange;
+import io.tenure.client.security.Credentials;
 import io.tenure.history.History;
 import io.tenure.history.Operation;
 import java.io.IOException;
@@ -24,12 +25,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A cluster under a steady load of writes and a tenth as many reads, and the steps that an operator takes on it. Not thread-safe. */
-final class LoadedCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+public final class LoadedCluster implements AutoCloseable {
+    /** How long any one step may take. */
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static final String KEY_PREFIX = "load";
+    /** What the keys of the load begin with. */
+    public static final String KEY_PREFIX = "load";
+
     private static final int KEYS = 2_000;
     private static final int VALUE_BYTES = 100;
     private static final int OUTSTANDING_MAX = 4_096;
@@ -38,15 +43,24 @@ final class LoadedCluster implements AutoCloseable {
     private final ProcessCluster cluster;
     private final double writesPerSecond;
     private final LogArchive archive;
-    private final TenureClient operator;
-    private final TenureTarget target;
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final Latencies writeLatencies = new Latencies();
-    private final Load writes;
-    private final Load reads;
+    private final List<Load> allWrites = new ArrayList<>();
+    private final List<Load> allReads = new ArrayList<>();
+    private TenureClient operator;
+    private TenureTarget target;
+    private Load writes;
+    private Load reads;
+    private boolean hasAllOutcomes = true;
 
     /** Starts the nodes and the load. The clients are given the addresses of the founding members only. */
-    LoadedCluster(ProcessCluster cluster, double writesPerSecond) throws IOException, InterruptedException {
+    public LoadedCluster(ProcessCluster cluster, double writesPerSecond) throws IOException, InterruptedException {
+        this(cluster, writesPerSecond, Credentials.NONE);
+    }
+
+    /** The same with credentials for the operator and the load. */
+    public LoadedCluster(ProcessCluster cluster, double writesPerSecond, Credentials credentials)
+            throws IOException, InterruptedException {
         this.cluster = cluster;
         this.writesPerSecond = writesPerSecond;
         cluster.startAll();
@@ -54,22 +68,56 @@ final class LoadedCluster implements AutoCloseable {
             cluster.awaitCaughtUp(id, PATIENCE);
         }
         archive = new LogArchive(cluster);
-        operator = TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));
-        target = TenureTarget.connect(cluster.addresses());
+        operator = connectOperator(credentials);
         writeLatencies.open();
+        startLoad(credentials);
+    }
+
+    private TenureClient connectOperator(Credentials credentials) {
+        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE), credentials);
+    }
+
+    private void startLoad(Credentials credentials) {
+        target = TenureTarget.connect(cluster.addresses(), credentials);
         writes = start(Workload.SET, writesPerSecond, writeLatencies);
         reads = start(Workload.GET, writesPerSecond / WRITES_PER_READ, new Latencies());
+        allWrites.add(writes);
+        allReads.add(reads);
     }
 
     private Load start(Workload workload, double perSecond, Latencies latencies) {
         LoadPlan plan = new LoadPlan(workload, OUTSTANDING_MAX, perSecond, KEYS, KEY_PREFIX, VALUE_BYTES, true);
-        Load load = new Load(plan, List.of(target), workload.name(), latencies, operations::add);
+        // Values are made of the client's name, so each client needs its own.
+        String name = workload.name() + "x".repeat(allWrites.size());
+        Load load = new Load(plan, List.of(target), name, latencies, operations::add);
         load.start();
         return load;
     }
 
+    /** Replaces the operator's client with one that has these credentials. */
+    public void moveOperator(Credentials credentials) {
+        operator.close();
+        operator = connectOperator(credentials);
+    }
+
+    /** Moves the load to a new client with these credentials. The new client starts before the old one stops. */
+    public void moveLoad(Credentials credentials) throws InterruptedException {
+        List<Load> loads = List.of(writes, reads);
+        TenureTarget old = target;
+        try (old) {
+            startLoad(credentials);
+            stop(loads);
+        }
+    }
+
+    private void stop(List<Load> loads) throws InterruptedException {
+        for (Load load : loads) {
+            hasAllOutcomes &= load.stop(PATIENCE);
+        }
+    }
+
     /** A client for everything but the load. Its keys must not begin with "load". */
-    TenureClient operator() {
+    public TenureClient operator() {
         return operator;
     }
 
@@ -78,7 +126,7 @@ final class LoadedCluster implements AutoCloseable {
     }
 
     /** All nodes, with the leader last. */
-    List<Integer> leaderLast() throws InterruptedException {
+    public List<Integer> leaderLast() throws InterruptedException {
         int leader = leader();
         return cluster.ids().stream()
                 .sorted(Comparator.comparing(id -> id == leader))
@@ -122,26 +170,32 @@ final class LoadedCluster implements AutoCloseable {
     void restartInTurn() throws IOException, InterruptedException {
         for (int id : leaderLast()) {
             if (cluster.isRunning(id)) {
-                cluster.terminate(id);
-                cluster.start(id);
-                cluster.awaitCaughtUp(id, PATIENCE);
+                restart(id);
             }
         }
     }
 
-    void await(String what, BooleanSupplier condition) throws InterruptedException {
+    /** Restarts a running node, and waits for it to catch up. */
+    public void restart(int id) throws IOException, InterruptedException {
+        cluster.terminate(id);
+        cluster.start(id);
+        cluster.awaitCaughtUp(id, PATIENCE);
+    }
+
+    /** Waits for a condition, and fails with the state of all nodes if it does not come about. */
+    public void await(String what, BooleanSupplier condition) throws InterruptedException {
         Await.await(
                 PATIENCE, () -> condition.getAsBoolean() ? Boolean.TRUE : null, () -> what + ". " + cluster.describe());
     }
 
     /** Waits until as many more writes are acknowledged as the load issues in this time. */
-    void awaitWrites(double seconds) throws InterruptedException {
+    public void awaitWrites(double seconds) throws InterruptedException {
         long goal = writes.done() + (long) (seconds * writesPerSecond);
         await("acknowledged writes", () -> writes.done() >= goal);
     }
 
     /** The longest wait of a write that has ended since the last call, counted from when the write was due. */
-    Duration takeLongestWait() {
+    public Duration takeLongestWait() {
         writeLatencies.collect();
         Duration longest = Duration.ofNanos(writeLatencies.total().getMaxValue());
         writeLatencies.total().reset();
@@ -153,13 +207,14 @@ final class LoadedCluster implements AutoCloseable {
      *
      * @param mayFail whether the cluster was without a majority, so that operations were allowed to fail
      */
-    List<String> finish(boolean mayFail, Consumer<String> progress) throws IOException, InterruptedException {
+    public List<String> finish(boolean mayFail, Consumer<String> progress) throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         long failed = 0;
-        for (Load load : List.of(writes, reads)) {
-            if (!load.stop(PATIENCE)) {
-                problems.add("some operations have no outcome after " + PATIENCE.toSeconds() + " s");
-            }
+        stop(List.of(writes, reads));
+        if (!hasAllOutcomes) {
+            problems.add("some operations have no outcome after " + PATIENCE.toSeconds() + " s");
+        }
+        for (Load load : Stream.concat(allWrites.stream(), allReads.stream()).toList()) {
             long failures = load.errors() + load.unknown() + load.notIssued();
             if (load.invalid() != null || (failures > 0 && !mayFail)) {
                 problems.add(failures + " operations failed, the first with " + load.firstError());
@@ -169,8 +224,8 @@ final class LoadedCluster implements AutoCloseable {
         progress.accept(String.format(
                 Locale.ROOT,
                 "%,d writes and %,d reads were acknowledged, and %,d operations failed",
-                writes.done(),
-                reads.done(),
+                allWrites.stream().mapToLong(Load::done).sum(),
+                allReads.stream().mapToLong(Load::done).sum(),
                 failed));
         History history = new History();
         operations.forEach(history::add);

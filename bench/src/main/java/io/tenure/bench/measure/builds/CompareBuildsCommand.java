@@ -37,7 +37,7 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     private static final int NODES = 3;
 
     /** The warm-up switches between builds and between loads after this time, so that the JIT compilers see all of them. */
-    private static final double WARMUP_STEP_SECONDS = 2;
+    static final double WARMUP_STEP_SECONDS = 2;
 
     /** This gives the node that the previous round restarted time to finish its startup. */
     private static final double SECONDS_BEFORE_KILL = 4;
@@ -137,8 +137,7 @@ public final class CompareBuildsCommand implements Callable<Integer> {
     }
 
     /** The builds take turns at going first, so that neither always inherits the other's background work. */
-    private static Round round(
-            int number, Figure figure, double seconds, MeasuredCluster baseline, MeasuredCluster current)
+    static Round round(int number, Figure figure, double seconds, MeasuredCluster baseline, MeasuredCluster current)
             throws IOException, InterruptedException {
         if (number % 2 == 0) {
             double first = baseline.measure(figure, seconds);

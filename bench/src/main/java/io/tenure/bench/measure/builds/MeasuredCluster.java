@@ -10,8 +10,12 @@ import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
 import io.tenure.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.List;
 
 /** The cluster of one build with its client. It is idle between measurements. One thread controls it. */
 final class MeasuredCluster implements AutoCloseable {
+    private static final String KEY_PREFIX = "k";
     private static final int KEYS = 100_000;
     private static final int VALUE_BYTES = 100;
     private static final LoadPlan SINGLE_WRITES = plan(Workload.SET, 1, 0);
@@ -37,22 +42,36 @@ final class MeasuredCluster implements AutoCloseable {
 
     private final Path nodeJar;
     private final ProcessCluster cluster;
-    private final TenureTarget client;
+    private TenureTarget client;
 
     MeasuredCluster(ClusterPlan plan) throws IOException {
         nodeJar = plan.nodeJar();
         cluster = new ProcessCluster(plan);
-        client = TenureTarget.connect(cluster.addresses());
+        client = TenureTarget.connect(cluster.addresses(), Credentials.NONE);
     }
 
     private static LoadPlan plan(Workload workload, int outstanding, double opsPerSecond) {
-        return new LoadPlan(workload, outstanding, opsPerSecond, KEYS, "k", VALUE_BYTES, false);
+        return new LoadPlan(workload, outstanding, opsPerSecond, KEYS, KEY_PREFIX, VALUE_BYTES, false);
     }
 
     /** Starts the nodes and writes every key once. */
     void start() throws IOException, InterruptedException {
         cluster.startAll();
         cluster.awaitLeader(PATIENCE);
+        Preload.run(BULK_WRITES, List.of(client));
+    }
+
+    /** The same with TLS on all connections, and with a client that has a user's token. */
+    void start(ClusterCertificates certificates) throws IOException, InterruptedException {
+        certificates.secure(cluster);
+        cluster.startAll();
+        cluster.awaitLeader(PATIENCE);
+        try (TenureClient root = TenureClient.connect(
+                ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE), certificates.root())) {
+            Credentials user = certificates.addUser(root, KEY_PREFIX);
+            client.close();
+            client = TenureTarget.connect(cluster.addresses(), user);
+        }
         Preload.run(BULK_WRITES, List.of(client));
     }
 

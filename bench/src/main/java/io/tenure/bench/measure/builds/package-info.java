@@ -1,2 +1,2 @@
-/** Compares two builds of Tenure in one run, to find out whether a change has made it slower. */
+/** Compares two clusters in one run, to find out whether a change or TLS makes Tenure slower. */
 package io.tenure.bench.measure.builds;

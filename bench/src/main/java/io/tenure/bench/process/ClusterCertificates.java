@@ -1,0 +1,149 @@
+package io.tenure.bench.process;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.tenure.client.TenureClient;
+import io.tenure.client.security.Credentials;
+import io.tenure.client.security.Rights;
+import io.tenure.client.security.Token;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.protocol.tls.TlsKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.SocketFactory;
+
+/**
+ * The certificates of a {@link ProcessCluster}, and the token of its one user. Each node has its own copy of its files, and the clients
+ * share one, so they can be replaced in turn. Not thread-safe.
+ */
+public final class ClusterCertificates {
+    /** The name of the user that {@link #addUser} creates. */
+    public static final String USER = "alice";
+
+    private static final String HOST = "127.0.0.1";
+
+    private final ClusterPlan plan;
+    private final Path folder;
+    private final Path first;
+
+    /** Creates a CA with the plan's program, and gives all nodes and clients their files. */
+    public ClusterCertificates(ClusterPlan plan) throws IOException, InterruptedException {
+        this.plan = plan;
+        folder = plan.folder().toAbsolutePath();
+        first = issue("certs");
+        for (int id = 0; id < plan.nodes(); id++) {
+            installCa(id, firstCa());
+            installCertificate(id, first);
+        }
+        installClientCa(firstCa());
+        installRootCertificate(first);
+    }
+
+    /** Runs {@code tenure certs} for a new CA, and returns its directory, which has the given name. */
+    public Path issue(String name) throws IOException, InterruptedException {
+        Path out = folder.resolve(name);
+        ClusterPlan.Ran ran =
+                plan.run("certs", "--out", out.toString(), "--realm", ProcessCluster.CLUSTER_ID, "--nodes", HOST);
+        if (ran.exitCode() != 0) {
+            throw new IOException("tenure certs failed: " + String.join(" ", ran.said()));
+        }
+        return out;
+    }
+
+    /** The certificate of the CA that the constructor has created. */
+    public Path firstCa() {
+        return first.resolve("ca.pem");
+    }
+
+    /** Replaces a node's CA file. */
+    public void installCa(int id, Path ca) throws IOException {
+        install(ca, "node" + id + "-ca.pem");
+    }
+
+    /** Replaces a node's certificate and key with those in a directory of {@link #issue}. */
+    public void installCertificate(int id, Path issued) throws IOException {
+        install(issued.resolve(HOST + ".pem"), "node" + id + ".pem");
+        install(issued.resolve(HOST + ".key"), "node" + id + ".key");
+    }
+
+    /** Replaces the CA file of the clients. */
+    public void installClientCa(Path ca) throws IOException {
+        install(ca, "client-ca.pem");
+    }
+
+    /** Replaces root's certificate and key with those in a directory of {@link #issue}. */
+    public void installRootCertificate(Path issued) throws IOException {
+        install(issued.resolve("root.pem"), "root.pem");
+        install(issued.resolve("root.key"), "root.key");
+    }
+
+    /** The copy is not atomic, because an operator's cp is not either. */
+    private void install(Path file, String name) throws IOException {
+        Files.copy(file, folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * Returns the plan's settings with a {@code security} line for one node.
+     *
+     * @param more further keys of that line, such as {@code stage: accept}
+     */
+    public List<String> settings(int id, String... more) {
+        List<String> keys = new ArrayList<>(
+                List.of("ca: node" + id + "-ca.pem", "certificate: node" + id + ".pem", "key: node" + id + ".key"));
+        keys.addAll(List.of(more));
+        List<String> lines = new ArrayList<>(plan.settings());
+        lines.add("security: {" + String.join(", ", keys) + "}");
+        return lines;
+    }
+
+    /** Makes a cluster that has not started yet require TLS. */
+    public void secure(ProcessCluster cluster) throws IOException {
+        cluster.changeSettings(this::settings);
+        cluster.useTls(root());
+    }
+
+    /** The credentials of the administrator. */
+    public Credentials root() {
+        return trust().withCertificate(folder.resolve("root.pem"), folder.resolve("root.key"));
+    }
+
+    /** Creates the user, who may write the keys with these prefixes, and returns the user's credentials. */
+    public Credentials addUser(TenureClient administrator, String... prefixes) throws IOException {
+        Token token = Token.generate();
+        administrator.users().add(USER, new Rights(List.of(), List.of(prefixes), false, false), token);
+        return trust().withTokenFile(Files.writeString(folder.resolve(USER + ".token"), token.secret()));
+    }
+
+    private Credentials trust() {
+        return Credentials.trusting(folder.resolve("client-ca.pem"));
+    }
+
+    /** Returns sockets that use the CA and the certificate of the credentials, or plain sockets if there is no CA. */
+    public static SocketFactory sockets(Credentials credentials) throws IOException {
+        if (credentials.ca().isEmpty()) {
+            return SocketFactory.getDefault();
+        }
+        TlsFiles files = new TlsFiles(
+                credentials.ca().get(),
+                credentials.certificate().orElse(null),
+                credentials.key().orElse(null));
+        try {
+            TlsKeys keys = files.load();
+            // TlsKeys.clientContext() works only with Netty's channels.
+            SslContextBuilder builder =
+                    SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(keys.trust());
+            if (keys.key() != null) {
+                builder.keyManager(keys.key(), keys.chain());
+            }
+            return ((JdkSslContext) builder.build()).context().getSocketFactory();
+        } catch (TlsFileException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}
