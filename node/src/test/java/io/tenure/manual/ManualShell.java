@@ -34,7 +34,8 @@ record ManualShell(Path directory, String addresses) {
 
     /** Runs several lines, stops at the first that fails, and returns the output. Expects success. */
     String runAll(String lines) throws Exception {
-        Path script = Files.writeString(directory.resolve("script.sh"), "set -e\n" + PROGRAMS.replace("exec ", "") + lines + "\n");
+        Path script = Files.writeString(
+                directory.resolve("script.sh"), "set -e\n" + PROGRAMS.replace("exec ", "") + lines + "\n");
         run("exec sh " + script.getFileName());
         return Files.readString(directory.resolve("output"));
     }

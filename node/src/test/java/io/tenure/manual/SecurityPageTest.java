@@ -46,9 +46,12 @@ final class SecurityPageTest {
             shell.runAll(ManualShell.blocks(PAGE, "Renew certificates", "sh").get(0));
             shell.runAll(local(ManualShell.blocks(PAGE, "Change the CA", "sh").get(0)));
 
-            assertThat(shell.runAll("export TENURE_CA=both.pem TENURE_TOKEN_FILE=alice-new.token; kv get app/sessions/1"))
+            assertThat(shell.runAll(
+                            "export TENURE_CA=both.pem TENURE_TOKEN_FILE=alice-new.token; kv get app/sessions/1"))
                     .contains("active");
-            assertThat(shell.runAll("export TENURE_CA=both.pem TENURE_TOKEN_FILE=alice.token; kv get app/sessions/1 2>&1 || true"))
+            assertThat(
+                            shell.runAll(
+                                    "export TENURE_CA=both.pem TENURE_TOKEN_FILE=alice.token; kv get app/sessions/1 2>&1 || true"))
                     .contains("has been removed");
         }
     }

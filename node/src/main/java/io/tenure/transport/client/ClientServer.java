@@ -311,7 +311,7 @@ public final class ClientServer {
         private void closeIfUnread() {
             count(); // One read may bring many requests for large values, and all answers come before the flush.
             Channel channel = context.channel();
-            if (channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
+            if (channel.isActive() && channel.bytesBeforeWritable() > limits.unreadBytesMax()) {
                 log.warn("closed client connection {}: the client is not reading its responses", remoteAddress());
                 closeChannel();
             }
