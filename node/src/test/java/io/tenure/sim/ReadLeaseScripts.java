@@ -93,6 +93,20 @@ final class ReadLeaseScripts {
         script.heal();
     }
 
+    /** The holder's clock runs at a tenth of the true rate. It is cut off, and still trusts its lease after a write has committed. */
+    static void holderClockIsFarTooSlow(World world) {
+        ReadLeaseScripts script = withHolder(world);
+        SimClient reader = world.clients().get(1);
+        world.network().part(world.placeOf(reader), 0);
+        world.network().part(world.placeOf(reader), 1);
+        script.cluster.node(HOLDER).clock.changeRate(0.1);
+        world.process(HOLDER).ringAll();
+        script.cluster.part(List.of(HOLDER), List.of(0, 1));
+        script.cluster.write(1);
+        reader.read(0, ReadMode.FOLLOWER, 0);
+        script.cluster.await("the holder has responded", reader::isIdle);
+    }
+
     /** Rule 4. The leader grants, hands over and releases its lease. Its successor cannot reach the holder. */
     static void successorCannotReachTheHolder(World world) {
         ReadLeaseScripts script = withHolder(world);

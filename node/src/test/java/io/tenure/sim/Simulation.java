@@ -51,6 +51,16 @@ final class Simulation {
         });
     }
 
+    /** Slows the clock of a read lease's holder far beyond the bound, which breaks the same assumption. */
+    static Result runWithSlowHolderClock(Story story) {
+        return judge(-1, story, () -> {
+            Scenario calm = Scenario.calm(3, 300, Scenario.SMALL).patient();
+            World world = new World(calm.clockStops(), new SplittableRandom(1), story);
+            ReadLeaseScripts.holderClockIsFarTooSlow(world);
+            return world.end();
+        });
+    }
+
     /** Runs a schedule that was written by hand. */
     static Result run(Script script, Story story) {
         return judge(-1, story, () -> {

@@ -105,6 +105,13 @@ class SimulationTest {
                 .startsWith("VIOLATED ReadsAreFresh");
     }
 
+    /** The negative control of read leases. With clocks at the bound, {@link Script#HOLDERS_ARE_CUT_OFF} finds no violation. */
+    @Test
+    void aHolderWhoseClockIsFarTooSlowServesAStaleRead() {
+        assertThat(Simulation.runWithSlowHolderClock(new Story(200, true)).failure())
+                .startsWith("VIOLATED ReadsAreFresh");
+    }
+
     @Test
     @Tag("slow")
     void theSameSeedTellsTheSameStory() {
