@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.Hello;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -40,6 +42,9 @@ public final class RelayNet implements AutoCloseable {
     private final RandomGenerator random;
     /** Event loop only. */
     private final Map<Route, Link> links = new HashMap<>();
+
+    /** The ports of {@link #openForPeers}, by node ID. */
+    private final Map<Integer, Integer> peerRelayPorts = new ConcurrentHashMap<>();
 
     private record Route(String from, String to) {}
 
@@ -75,13 +80,23 @@ public final class RelayNet implements AutoCloseable {
         Bootstrap dialler = dialler();
         InetSocketAddress target = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
         String to = places.apply(node);
-        return openGate(
+        int port = openGate(
                 target,
                 () -> false,
-                (caller, watch) -> HelloReader.read(caller, hello -> {
+                (caller, watch) -> HelloReader.read(caller, this::withRelayAddress, hello -> {
                     String from = places.apply(hello.getNodeId());
                     Connection.open(caller, link(from, to), link(to, from), dialler, target, watch);
                 }));
+        peerRelayPorts.put(node, port);
+        return port;
+    }
+
+    /** A node states its own address, which its peers try when the relay fails them. That would lead past all delays and cuts. */
+    private Hello withRelayAddress(Hello hello) {
+        Integer port = peerRelayPorts.get(hello.getNodeId());
+        return port == null || hello.getPeerAddress().isEmpty()
+                ? hello
+                : hello.toBuilder().setPeerAddress("127.0.0.1:" + port).build();
     }
 
     private int openGate(InetSocketAddress target, BooleanSupplier isHeld, BiConsumer<Channel, TargetWatch> connect)

@@ -3,6 +3,7 @@ package io.tenure.bench.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.protocol.proto.Hello;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,6 +82,29 @@ final class RelayNetTest {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
+    }
+
+    @Test
+    void aNodeAppearsToStateTheAddressOfItsRelay() throws IOException {
+        int ofCaller = net.openForPeers(id -> "node" + id, 0, server.getLocalPort());
+        port = net.openForPeers(id -> "node" + id, 1, server.getLocalPort());
+        byte[] hello = Hello.newBuilder()
+                .setNodeId(0)
+                .setPeerAddress("127.0.0.1:1")
+                .build()
+                .toByteArray();
+        Socket caller = call();
+        caller.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES + hello.length + Long.BYTES)
+                        .putInt(hello.length)
+                        .put(hello)
+                        .putLong(42)
+                        .array());
+
+        DataInputStream in = new DataInputStream(kept(server.accept()).getInputStream());
+        assertThat(Hello.parseFrom(in.readNBytes(in.readInt())).getPeerAddress())
+                .isEqualTo("127.0.0.1:" + ofCaller);
+        assertThat(in.readLong()).isEqualTo(42);
     }
 
     @Test
