@@ -3,6 +3,8 @@
 # tell of it. The load is SET and GET, a counter, a lock, transactions, deletes and compare-and-set; with --plain the first two.
 #
 #   bench/chaos.sh --minutes M [--nodes N] [--seed S]   10 minutes, 3 nodes and a random seed unless told otherwise
+#   bench/chaos.sh --read-leases                        all members hold read leases and are read from, and are switched
+#                                                       off and on as one more fault; fails if holders served no read
 #   bench/chaos.sh --help                               everything else: which faults, clients, pace, keys
 #
 # Exit code 0: nothing found; 1: a violation, and the data stays; 2: it could not run. It needs no root.

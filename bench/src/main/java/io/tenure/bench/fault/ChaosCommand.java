@@ -77,6 +77,12 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--plain", description = "SET and GET alone, so that the cluster never switches formats")
     private boolean plain;
 
+    @Option(
+            names = "--read-leases",
+            description =
+                    "give all members read leases, read at each of them, and add the fault switch-read-lease; fails if no read was served under a read lease")
+    private boolean readLeases;
+
     @Option(names = "--history", paramLabel = "FILE", description = "keep the history")
     private Path historyFile;
 
@@ -90,7 +96,7 @@ public final class ChaosCommand implements Callable<Integer> {
         System.out.println(
                 "seed " + plan.seed() + ", " + clusterPlan.nodes() + " nodes, data in " + clusterPlan.folder());
         Chaos.Result result;
-        try (ChaosCluster chaos = new ChaosCluster(clusterPlan, plan.seed(), smallDisks)) {
+        try (ChaosCluster chaos = new ChaosCluster(clusterPlan, plan.seed(), smallDisks, readLeases)) {
             chaos.processes().startAll();
             result = Chaos.run(plan, chaos, System.out::println);
             if (!result.violations().isEmpty()) {
@@ -119,11 +125,19 @@ public final class ChaosCommand implements Callable<Integer> {
             throw cluster.refusal(
                     "--plain cannot be combined with the replace faults, because they upgrade the storage format");
         }
+        if (readLeases && plain) {
+            throw cluster.refusal(
+                    "--plain cannot be combined with --read-leases, because they upgrade the storage format");
+        }
+        if (parsedFaults().contains(FaultKind.SWITCH_READ_LEASE) && !readLeases) {
+            throw cluster.refusal("the fault switch-read-lease needs --read-leases");
+        }
     }
 
     private List<FaultKind> allFaults() {
         return Stream.of(FaultKind.values())
                 .filter(kind -> !(plain && kind.changesMembers()))
+                .filter(kind -> readLeases || kind != FaultKind.SWITCH_READ_LEASE)
                 .toList();
     }
 
@@ -145,7 +159,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 rate,
                 hotKeys,
                 coldKeys,
-                !plain);
+                !plain,
+                readLeases);
     }
 
     private int report(Chaos.Result result, Path folder) throws IOException {
@@ -159,6 +174,10 @@ public final class ChaosCommand implements Callable<Integer> {
                 result.history().count(Operation.Kind.READ, Operation.Outcome.OK),
                 result.errors(),
                 result.unknown());
+        if (readLeases) {
+            System.out.println("Holders served at least " + result.holderReads()
+                    + " reads under their read leases (tenure_read_lease_reads_total).");
+        }
         if (result.violations().isEmpty()) {
             System.out.println("0 violations: linearizable; every acknowledged write is there, none twice; all logs are"
                     + " equal.");

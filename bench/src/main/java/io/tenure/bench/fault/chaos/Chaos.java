@@ -9,6 +9,9 @@ import io.tenure.bench.load.TenureTarget;
 import io.tenure.bench.load.Workload;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.client.ClientOptions;
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.client.TenureClient;
 import io.tenure.history.History;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,6 +42,7 @@ public final class Chaos {
     private final ChaosPlan plan;
     private final Arena arena;
     private final Faults faults;
+    private final Holders holders;
     private final FaultTable table = new FaultTable();
     private final List<String> violations = new ArrayList<>();
     private final Consumer<String> progress;
@@ -51,8 +55,10 @@ public final class Chaos {
      * @param violations a sentence each; empty if everything is as it should be
      * @param errors operations that were certainly not done
      * @param unknown operations that may or may not have been done
+     * @param holderReads reads that followers served under a read lease, at least
      */
-    public record Result(FaultTable table, History history, List<String> violations, long errors, long unknown) {}
+    public record Result(
+            FaultTable table, History history, List<String> violations, long errors, long unknown, long holderReads) {}
 
     /**
      * Prepares; the nodes are running.
@@ -74,6 +80,7 @@ public final class Chaos {
                 plan.hotKeys(),
                 HOT_KEY_PREFIX);
         this.faults = new Faults(arena);
+        this.holders = new Holders(arena);
     }
 
     /**
@@ -98,18 +105,28 @@ public final class Chaos {
             int hot = plan.clients() / 2;
             // Some only read: where writes wait, those that write have nothing left to read with.
             int readers = hot / 2;
-            loads.add(load(Workload.MIXED, HOT_KEY_PREFIX, plan.hotKeys(), hot - readers, targets));
+            // The first load reads at the leader in any case, so that the history compares its values with those of
+            // holders.
+            ReadMode reads = plan.readLeases() ? ReadMode.FOLLOWER : ReadMode.LEASE;
+            loads.add(load(
+                    Workload.MIXED, HOT_KEY_PREFIX, plan.hotKeys(), connect(hot - readers, ReadMode.LEASE, targets)));
             if (readers > 0) {
-                loads.add(load(Workload.GET, HOT_KEY_PREFIX, plan.hotKeys(), readers, targets));
+                loads.add(load(Workload.GET, HOT_KEY_PREFIX, plan.hotKeys(), connect(readers, reads, targets)));
             }
-            loads.add(load(Workload.MIXED, COLD_KEY_PREFIX, plan.coldKeys(), plan.clients() - hot, targets));
+            loads.add(load(
+                    Workload.MIXED, COLD_KEY_PREFIX, plan.coldKeys(), connect(plan.clients() - hot, reads, targets)));
             loads.forEach(Load::start);
             arena.awaitServed(EACH_BETWEEN);
             if (plan.mixed()) {
                 // Only now, so that there are keys from before the switch of formats.
                 mixed.start(() -> ClientOptions.of(arena.cluster().addresses()));
             }
+            if (plan.readLeases()) {
+                faults.useRelays();
+                holders.restore();
+            }
             injectAll();
+            holders.close();
             if (plan.mixed()) {
                 mixed.stop();
                 mixed.summary().forEach(progress);
@@ -124,7 +141,11 @@ public final class Chaos {
                 }
             }
         } finally {
+            holders.close();
             targets.forEach(Target::close);
+        }
+        if (plan.readLeases() && holders.served() == 0) {
+            violations.add("no read was served under a read lease, so this run has not checked read leases");
         }
         History history = arena.tally().history();
         violations.addAll(mixed.problems(arena.archive(), history));
@@ -133,15 +154,21 @@ public final class Chaos {
                 history,
                 violations,
                 loads.stream().mapToLong(Load::errors).sum(),
-                loads.stream().mapToLong(Load::unknown).sum());
+                loads.stream().mapToLong(Load::unknown).sum(),
+                holders.served());
     }
 
-    private Load load(Workload workload, String keyPrefix, int keys, int clients, List<TenureTarget> all) {
+    private List<TenureTarget> connect(int clients, ReadMode reads, List<TenureTarget> all) {
         List<TenureTarget> targets = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
-            targets.add(TenureTarget.connect(arena.cluster().addresses()));
+            targets.add(TenureTarget.of(TenureClient.connect(arena.cluster().addresses()), ReadOptions.of(reads)));
         }
         all.addAll(targets);
+        return targets;
+    }
+
+    private Load load(Workload workload, String keyPrefix, int keys, List<TenureTarget> targets) {
+        int clients = targets.size();
         LoadPlan load = new LoadPlan(
                 workload,
                 clients * OUTSTANDING_OF_CLIENT,
@@ -182,7 +209,13 @@ public final class Chaos {
             whom = faults.inject(kind);
             arena.awaitRecovered();
             recoveredAt = arena.tally().acknowledged();
+            if (plan.readLeases()) {
+                holders.restore();
+            }
             arena.awaitServed(EACH_BETWEEN);
+            if (plan.readLeases()) {
+                holders.count();
+            }
         } catch (IllegalStateException e) {
             table.addViolation(kind);
             violations.add(kind.label() + ": " + e.getMessage());

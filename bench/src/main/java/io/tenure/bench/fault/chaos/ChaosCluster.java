@@ -4,8 +4,11 @@ import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.RelayNet;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,6 +24,7 @@ public final class ChaosCluster implements AutoCloseable {
     private final RelayNet net;
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
     private final Map<Integer, Integer> relayPorts = new TreeMap<>();
+    private final Map<Integer, Integer> httpPorts = new TreeMap<>();
     private final Path folder;
     private final boolean smallDisks;
     private final ProcessCluster processes;
@@ -32,9 +36,10 @@ public final class ChaosCluster implements AutoCloseable {
      *
      * @param plan whose settings hold {@link #QUOTA} among the limits, if disks are to be filled
      * @param smallDisks whether nodes get file systems of their own; see {@link #canMountDisks}
+     * @param metrics whether nodes get HTTP ports, which a plan with read leases needs
      * @throws IOException if that is not possible here, or there are no free ports
      */
-    public ChaosCluster(ClusterPlan plan, long seed, boolean smallDisks) throws IOException {
+    public ChaosCluster(ClusterPlan plan, long seed, boolean smallDisks, boolean metrics) throws IOException {
         this.smallDisks = smallDisks;
         folder = plan.folder();
         net = new RelayNet(seed);
@@ -53,6 +58,11 @@ public final class ChaosCluster implements AutoCloseable {
                 @Override
                 public Path dataDir(int id, Path folder) {
                     return smallDisks ? disk(folder, id) : folder;
+                }
+
+                @Override
+                public List<String> settings(int id) {
+                    return metrics ? List.of("http: {port: " + httpPort(id) + "}") : List.of();
                 }
             });
             done = true;
@@ -74,6 +84,18 @@ public final class ChaosCluster implements AutoCloseable {
             relayPorts.put(id, net.openForPeers(Arena::place, id, peerPort));
         }
         return relayPorts.get(id);
+    }
+
+    /** The port of a node's metrics. */
+    int httpPort(int id) {
+        try {
+            if (!httpPorts.containsKey(id)) {
+                httpPorts.put(id, FreePorts.find(1).get(0));
+            }
+            return httpPorts.get(id);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The address at which other nodes should reach this one. */

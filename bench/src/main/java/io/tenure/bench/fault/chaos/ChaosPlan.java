@@ -15,6 +15,7 @@ import java.util.List;
  * @param hotKeys few keys that half of the clients share
  * @param coldKeys many keys for the others
  * @param mixed whether counters, locks, transactions and deletes run beside SET and GET
+ * @param readLeases whether all members hold read leases, and are read from
  */
 public record ChaosPlan(
         Duration time,
@@ -25,7 +26,8 @@ public record ChaosPlan(
         double opsPerSecond,
         int hotKeys,
         int coldKeys,
-        boolean mixed) {
+        boolean mixed,
+        boolean readLeases) {
     /** Keeps a copy of the list. */
     public ChaosPlan {
         faults = List.copyOf(faults);

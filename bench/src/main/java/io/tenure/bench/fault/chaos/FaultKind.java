@@ -71,7 +71,9 @@ public enum FaultKind {
     /** A follower is replaced in the same way. */
     REPLACE_FOLLOWER,
     /** A node is killed for good, and is replaced in the same way. */
-    REPLACE_DEAD;
+    REPLACE_DEAD,
+    /** A follower's read lease is switched off and on again, each time while that follower is isolated, stopped, or healthy. */
+    SWITCH_READ_LEASE;
 
     /** As the command line and the table have it: {@code kill-leader}. */
     public String label() {

@@ -18,6 +18,11 @@ final class Faults {
         members = new MemberFaults(arena, processes, links);
     }
 
+    /** Enters the addresses of the relays into the log. Call it before the first other change of members. */
+    void useRelays() throws IOException {
+        members.useRelays();
+    }
+
     /**
      * Injects a fault and takes it away; the cluster may still be recovering when this returns.
      *
@@ -58,6 +63,7 @@ final class Faults {
             case REPLACE_LEADER -> members.replaceLeader();
             case REPLACE_FOLLOWER -> members.replaceFollower();
             case REPLACE_DEAD -> members.replaceDead();
+            case SWITCH_READ_LEASE -> members.switchReadLease();
         };
     }
 }

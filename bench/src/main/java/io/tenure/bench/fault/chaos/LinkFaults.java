@@ -73,7 +73,7 @@ final class LinkFaults {
         return "node " + id + ", " + cut;
     }
 
-    private Cut isolate(int id) {
+    Cut isolate(int id) {
         Cut cut = anyCut();
         for (int other : arena.others(id)) {
             cut(id, other, cut);

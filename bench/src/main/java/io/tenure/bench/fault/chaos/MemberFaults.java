@@ -2,6 +2,7 @@ package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.ReadLeases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.TenureException;
@@ -11,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Replaces a member over slow links, and breaks other nodes while that is in progress. */
+/** Replaces a member over slow links, or switches its read lease, and breaks nodes while that is in progress. */
 final class MemberFaults {
     private final Arena arena;
     private final ProcessCluster cluster;
@@ -37,6 +38,38 @@ final class MemberFaults {
         int dead = arena.otherThan(-1);
         cluster.kill(dead);
         return replace(dead);
+    }
+
+    String switchReadLease() throws IOException, InterruptedException {
+        int holder = arena.otherThan(arena.leader().id());
+        String off = switchReadLease(holder, false);
+        arena.last();
+        String on = switchReadLease(holder, true);
+        return "node " + holder + ": off while " + off + ", on while " + on;
+    }
+
+    /** A holder that is isolated or stopped does not hear of the change, and the writes after it must not pass its lease. */
+    private String switchReadLease(int id, boolean isOn) throws IOException, InterruptedException {
+        int way = arena.random().nextInt(3);
+        if (way == 0) {
+            ReadLeases.set(cluster, List.of(id), isOn);
+            return "healthy";
+        }
+        if (way == 1) {
+            links.isolate(id);
+            ReadLeases.set(cluster, List.of(id), isOn);
+            arena.last();
+            arena.net().heal();
+            return "isolated";
+        }
+        cluster.pause(id);
+        try {
+            ReadLeases.set(cluster, List.of(id), isOn);
+            arena.last();
+        } finally {
+            cluster.resume(id);
+        }
+        return "stopped";
     }
 
     private String replace(int old) throws IOException, InterruptedException {
@@ -71,7 +104,7 @@ final class MemberFaults {
     }
 
     /** A node enters its own address into the log, and that address would lead past every later cut. */
-    private void useRelays() throws IOException {
+    void useRelays() throws IOException {
         try (TenureClient client =
                 TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Arena.PATIENCE))) {
             for (Member member : client.members()) {

@@ -29,6 +29,7 @@ public final class StubbornReader implements AutoCloseable {
     private final String name;
     private final String keyPrefix;
     private final int keys;
+    private final ReadMode mode;
     private final Consumer<Operation> history;
     private final NodeConnection connection;
     private final Map<Long, Question> open = new ConcurrentHashMap<>();
@@ -43,6 +44,14 @@ public final class StubbornReader implements AutoCloseable {
     /** Connects to a node that answers, and begins to ask. */
     public StubbornReader(String name, HostPort address, String keyPrefix, int keys, Consumer<Operation> history)
             throws IOException {
+        this(name, address, keyPrefix, keys, ReadMode.LEASE, history);
+    }
+
+    /** Does the same in another read mode, which must be linearizable. */
+    public StubbornReader(
+            String name, HostPort address, String keyPrefix, int keys, ReadMode mode, Consumer<Operation> history)
+            throws IOException {
+        this.mode = mode;
         this.name = name;
         this.keyPrefix = keyPrefix;
         this.keys = keys;
@@ -77,7 +86,7 @@ public final class StubbornReader implements AutoCloseable {
                 .setId(id)
                 .setGet(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
-                        .setMode(ReadMode.LEASE))
+                        .setMode(mode))
                 .build());
     }
 
@@ -99,6 +108,11 @@ public final class StubbornReader implements AutoCloseable {
         } catch (IOException e) {
             broken = e;
         }
+    }
+
+    /** Waits for as long as the connection lasts. */
+    public void awaitDisconnection() throws InterruptedException {
+        listening.join();
     }
 
     /** Reads that told a value. */

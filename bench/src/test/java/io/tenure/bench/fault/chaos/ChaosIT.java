@@ -11,17 +11,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One fault of each group, on real processes under load: no client is told anything but the truth. */
+/** One fault of each group, on real processes that hold read leases, under load: no client is told anything but the truth. */
 final class ChaosIT {
+    /** The seed shuffles these so that the switch comes first; a slow machine may not get to the others. */
     private static final List<FaultKind> FAULTS = List.of(
-            FaultKind.KILL_TWO,
-            FaultKind.PAUSE_LEADER,
-            FaultKind.CUT_FROM_LEADER,
             FaultKind.ISOLATE_LEADER,
-            FaultKind.SLOW_LINKS,
             FaultKind.TORN_TAIL,
-            FaultKind.REPLACE_LEADER,
-            FaultKind.FULL_DISK_LEADER);
+            FaultKind.KILL_TWO,
+            FaultKind.CUT_FROM_LEADER,
+            FaultKind.FULL_DISK_LEADER,
+            FaultKind.PAUSE_LEADER,
+            FaultKind.SLOW_LINKS,
+            FaultKind.SWITCH_READ_LEASE,
+            FaultKind.REPLACE_LEADER);
 
     @TempDir
     Path folder;
@@ -36,12 +38,13 @@ final class ChaosIT {
                         JvmOptions.SHORT_LIVED)
                 .withJvmOption(ClassArchive.NODE.option());
         ChaosPlan plan =
-                new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true);
-        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false)) {
+                new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
+        try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true)) {
             chaos.processes().startAll();
             Chaos.Result result = Chaos.run(plan, chaos, line -> {});
             assertThat(result.violations()).isEmpty();
-            assertThat(result.table().times()).isPositive();
+            assertThat(result.table().times(FaultKind.SWITCH_READ_LEASE)).isPositive();
+            assertThat(result.holderReads()).isPositive();
             assertThat(result.table().aroundMin()).isGreaterThanOrEqualTo(100);
         }
     }

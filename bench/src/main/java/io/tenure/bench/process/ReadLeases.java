@@ -1,0 +1,51 @@
+package io.tenure.bench.process;
+
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TenureException;
+import io.tenure.client.members.Member;
+import io.tenure.client.members.MemberChange;
+import java.time.Duration;
+import java.util.Collection;
+
+/** Switches the read leases of a {@link ProcessCluster}. Each method throws {@link IllegalStateException} if the cluster fails it. */
+public final class ReadLeases {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private ReadLeases() {}
+
+    /** Switches these members on or off, and waits until that is committed. */
+    public static void set(ProcessCluster cluster, Collection<Integer> ids, boolean isOn) {
+        try (TenureClient client = connect(cluster)) {
+            for (Member member : client.members()) {
+                if (ids.contains(member.id()) && member.readLease() != isOn) {
+                    client.changeMembers(MemberChange.update(member.id()).withReadLease(isOn));
+                }
+            }
+        } catch (TenureException e) {
+            throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
+        }
+    }
+
+    /** Waits until each follower that is switched on has a valid read lease. */
+    public static void awaitGranted(ProcessCluster cluster) throws InterruptedException {
+        try (TenureClient client = connect(cluster)) {
+            Await.await(
+                    PATIENCE,
+                    () -> client.members().stream().anyMatch(ReadLeases::lacksLease) ? null : Boolean.TRUE,
+                    () -> "a read lease for each holder. " + cluster.describe());
+        } catch (TenureException e) {
+            throw new IllegalStateException(e.getMessage() + ". " + cluster.describe(), e);
+        }
+    }
+
+    private static boolean lacksLease(Member member) {
+        return member.readLease()
+                && !member.isLeader()
+                && member.readLeaseLeft().isEmpty();
+    }
+
+    private static TenureClient connect(ProcessCluster cluster) {
+        return TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE));
+    }
+}
