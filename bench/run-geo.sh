@@ -5,6 +5,9 @@
 #                                       asia-northeast1), gcp3us (us-east1, us-central1, us-west1), gcp5 (all of these), or
 #                                       a file like bench/src/main/resources/io/tenure/bench/measure/geo/gcp3.matrix
 #     [--with etcd]                     the same of etcd, which is installed if apt-get and the right to use it are there
+#     [--read-leases [all|REGION,...]]  gives read leases to the nodes in these regions (all), also reads through the Redis
+#                                       ports, and prints a verdict for each goal of read leases. The faults are then
+#                                       holder (kill -9 of the farthest holder) and crash, unless --faults names others
 #     [--data DIR] [--jvm-options OPTIONS]   of the nodes
 #   bench/run-geo.sh --inventory FILE   on hosts that are reached by ssh, a node and a load client on each; FILE has a line
 #                                       a host: id region address [ssh-destination [ssh-port]] [priority=N]. Copies the jars into
@@ -142,6 +145,7 @@ while [ $# -gt 0 ]; do
       shift
       continue
       ;;
+    *" --read-leases" | *" --read-leases="*) fail "--read-leases needs --local" ;;
     *" --adaptive")
       adaptive=yes
       shift

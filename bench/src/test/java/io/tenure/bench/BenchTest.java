@@ -70,6 +70,13 @@ final class BenchTest {
                 "geo --local gcp3 --seconds 0  | geo: --seconds, --fault-seconds and --rate must be greater than 0, and"
                         + " --warmup not negative",
                 "geo --local gcp3 --with x     | geo: --with knows etcd, not x",
+                "geo --local gcp3 --read-leases x | geo: --read-leases takes all, or some of us-east1, europe-west1,"
+                        + " asia-northeast1, not x",
+                "geo --local gcp3 --read-leases us-east1 | geo: --read-leases must name a region other than the leader's,"
+                        + " which is us-east1",
+                "geo --local gcp3 --read-leases --faults partition | geo: the fault partition cannot be combined with"
+                        + " --read-leases",
+                "geo --local gcp3 --faults holder | geo: the fault holder needs --read-leases",
                 "geo --local gcp3 --faults cuts | geo: matrix gcp3 cuts nothing; say what, with lines like: FROM > TO cut",
                 "geo --local gcp3 --faults x   | geo: there is no fault x; known are crash, silence, stop, transfer,"
                         + " partition, cuts",
@@ -97,6 +104,9 @@ final class BenchTest {
                 "--rate 0           | chaos: --clients must be at least 2, --hot-keys and --cold-keys 1, --rate greater than"
                         + " 0",
                 "--nodes 2          | chaos: --nodes must be at least 3: fewer can't do without one",
+                "--plain --read-leases | chaos: --plain cannot be combined with --read-leases, because they upgrade the"
+                        + " storage format",
+                "--faults switch-read-lease | chaos: the fault switch-read-lease needs --read-leases",
                 "--plain --faults replace-dead | chaos: --plain cannot be combined with the replace faults, because they"
                         + " upgrade the storage format",
                 "--profile wan      | chaos: --profile must be one of [assignment, geo, lan], not wan",

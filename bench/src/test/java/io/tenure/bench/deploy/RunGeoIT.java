@@ -23,6 +23,9 @@ final class RunGeoIT {
     /** Eight lines in each of three regions. */
     private static final int FIGURES = 24;
 
+    /** Five lines in each of three regions. */
+    private static final int FIGURES_WITH_READ_LEASES = 15;
+
     private static final String NODE = " --jvm '-Xmx128m -XX:TieredStopAtLevel=1'";
 
     @TempDir
@@ -50,32 +53,43 @@ final class RunGeoIT {
                 java.util.List.of(
                         "bash",
                         "-c",
-                        "$repo/bench/run-geo.sh --local near.matrix --leader a --faults transfer,crash --fault-seconds 4"
+                        "$repo/bench/run-geo.sh --local near.matrix --leader a --read-leases c"
+                                + " --faults transfer,holder --fault-seconds 4"
                                 + SHORT));
         assertThat(run.exitCode()).as(run.output()).isZero();
         JsonNode results = results();
         assertThat(results.at("/machine/JVM options of the nodes").asText()).startsWith("-XX:InitialRAMPercentage=3 ");
         assertThat(results.at("/systems/0/leader").asText()).isEqualTo("a");
-        assertThat(results.at("/systems/0/figures")).hasSize(FIGURES).allSatisfy(figures -> {
-            assertThat(figures.get("operations").asLong()).isPositive();
-            double toLeader = figures.get("region").asText().equals("a") ? 0 : 20;
-            double p50 = figures.get("p50Millis").asDouble();
-            String line = figures.get("line").asText();
-            if (line.startsWith("SET") || line.equals("GET quorum")) {
-                assertThat(p50).as("%s", figures).isGreaterThanOrEqualTo(toLeader + 20);
-            } else if (line.equals("GET session") || line.startsWith("GET bounded")) {
-                assertThat(shortestMillis(figures))
-                        .as("of the nearest node: %s", figures)
-                        .isLessThan(20);
-            } else {
-                assertThat(p50).as("%s", figures).isGreaterThanOrEqualTo(toLeader);
-            }
-        });
+        assertThat(results.at("/systems/0/figures"))
+                .hasSize(FIGURES_WITH_READ_LEASES)
+                .allSatisfy(figures -> {
+                    assertThat(figures.get("operations").asLong()).isPositive();
+                    double toLeader = figures.get("region").asText().equals("a") ? 0 : 20;
+                    double p50 = figures.get("p50Millis").asDouble();
+                    String line = figures.get("line").asText();
+                    if (line.equals("SET")) {
+                        assertThat(p50).as("waits for the holder: %s", figures).isGreaterThanOrEqualTo(toLeader + 30);
+                    } else if (line.equals("GET quorum")) {
+                        assertThat(p50).as("%s", figures).isGreaterThanOrEqualTo(toLeader + 20);
+                    } else if (figures.get("region").asText().equals("c") || line.startsWith("GET bounded")) {
+                        assertThat(shortestMillis(figures))
+                                .as("of the nearest node: %s", figures)
+                                .isLessThan(20);
+                    } else {
+                        assertThat(p50).as("%s", figures).isGreaterThanOrEqualTo(toLeader);
+                    }
+                });
         assertThat(results.at("/systems/0/timelines"))
                 .hasSize(2)
                 .allSatisfy(
                         timeline -> assertThat(timeline.get("leader").asText()).isEqualTo("a"));
         assertThat(results.at("/systems/0/timelines/0/nextLeader").asText()).isEqualTo("b");
+        assertThat(results.at("/systems/0/timelines/1/description").asText()).contains("follower in c");
+        assertThat(results.at("/goals"))
+                .isNotEmpty()
+                .allSatisfy(goal -> assertThat(goal.get("measured").isNumber()).isTrue());
+        assertThat(run.output())
+                .contains("kill -9 of a holder: time until writes resume", "goals of read leases are met");
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import java.io.IOException;
 
-/** Something that happens to the leader while clients of all regions are at work. */
+/** Something that happens to the leader, or to another node, while clients of all regions are at work. */
 interface Fault {
     /** A word for tables and options. */
     String name();

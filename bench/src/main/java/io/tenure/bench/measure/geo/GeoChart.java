@@ -70,7 +70,8 @@ final class GeoChart {
     }
 
     private static Stream<Line> lines(GeoResults results) {
-        return Line.TENURE.stream().filter(line -> DRAWN.contains(line.reads().mode()) && isMeasured(line, results));
+        return results.lines().stream()
+                .filter(line -> DRAWN.contains(line.reads().mode()) && isMeasured(line, results));
     }
 
     private static boolean isMeasured(Line line, GeoResults results) {
@@ -108,9 +109,9 @@ final class GeoChart {
         below(chart.getStyler());
         chart.getStyler().setLabelsVisible(true);
         List<String> regions = results.measured().regions();
-        String leader = results.systems().get(0).leader();
         List<Double> floors = regions.stream()
-                .map(region -> line.floor().millis(results.measured(), region, leader))
+                .map(region -> line.floorMillis(
+                        results.measured(), region, results.systems().get(0)))
                 .toList();
         chart.getStyler().setDecimalPattern(Collections.max(floors) < WHOLE_MILLIS_MIN ? "0.0" : "#,##0");
         chart.addSeries("floor", regions, floors);

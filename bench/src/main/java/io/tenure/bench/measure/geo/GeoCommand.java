@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +66,8 @@ public final class GeoCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "A,B,...",
             split = ",",
-            description = "of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix knows)")
+            description =
+                    "of crash, silence, stop, transfer, partition, cuts; or none (all that the matrix knows). With --read-leases also holder (holder, crash)")
     private List<String> faultNames;
 
     @Option(
@@ -98,6 +100,15 @@ public final class GeoCommand implements Callable<Integer> {
     @Option(names = "--adaptive", description = "Tenure's nodes fit their timing to the distances (adaptiveTiming)")
     private boolean adaptive;
 
+    @Option(
+            names = "--read-leases",
+            paramLabel = "all|REGION,...",
+            arity = "0..1",
+            fallbackValue = "all",
+            description =
+                    "give read leases to the nodes in these regions (all), and compare the results with the goals of read leases")
+    private String readLeases;
+
     @Option(names = "--jvm-options", paramLabel = "OPTIONS", description = "added to the JVM options of the nodes")
     private String jvmOptions = "";
 
@@ -107,10 +118,10 @@ public final class GeoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Matrix matrix = matrix();
-        GeoPlan plan = plan(matrix);
         if (leader != null && !matrix.regions().contains(leader)) {
             throw usage("--leader must be one of " + String.join(", ", matrix.regions()) + ", not " + leader);
         }
+        GeoPlan plan = plan(matrix);
         Path target = Path.of(URI.create(GeoCommand.class
                         .getProtectionDomain()
                         .getCodeSource()
@@ -134,6 +145,7 @@ public final class GeoCommand implements Callable<Integer> {
             GeoResults results = run(matrix, plan, nodes, machine, folder);
             Path outFolder = out != null ? out : target.resolve("geo-" + matrix.name() + "-" + now());
             System.out.println(ResultFiles.write(outFolder, results));
+            tellVerdicts(results.goals());
             tell("results are in " + outFolder);
         } finally {
             Folders.remove(folder);
@@ -151,10 +163,11 @@ public final class GeoCommand implements Callable<Integer> {
             try (Wan wan = networkOf(matrix)) {
                 measured = EchoTrips.measure(wan, ECHO_SAMPLES, 0.5);
             }
-            String home = leader != null ? leader : matrix.roundTrips().bestLeader();
+            String home = home(matrix);
             tell("starting " + nodes.nodes() + " nodes");
             try (Wan wan = networkOf(matrix);
-                    GeoSystem system = new TenureSystem(wan, nodes)) {
+                    TenureSystem system = new TenureSystem(wan, nodes, plan.holders())) {
+                system.switchOnHolders();
                 systems.add(new SystemRun(system, wan, plan, home, GeoCommand::tell).run());
             }
             if (others.contains("etcd")) {
@@ -176,8 +189,38 @@ public final class GeoCommand implements Callable<Integer> {
                     machine,
                     facts(),
                     systems,
-                    leftOut);
+                    leftOut,
+                    ReadLeaseGoals.of(systems.get(0), measured));
         }
+    }
+
+    private static void tellVerdicts(List<Goal> goals) {
+        for (Goal goal : goals) {
+            tell((goal.met() ? "met     " : "MISSED  ") + goal.name() + " (" + goal.region() + "): "
+                    + goal.measuredText() + ", at most " + goal.limitText());
+        }
+        if (!goals.isEmpty()) {
+            tell(goals.stream().filter(Goal::met).count() + " of " + goals.size() + " goals of read leases are met");
+        }
+    }
+
+    private String home(Matrix matrix) {
+        return leader != null ? leader : matrix.roundTrips().bestLeader();
+    }
+
+    private List<String> holders(Matrix matrix) {
+        if (readLeases == null) {
+            return List.of();
+        }
+        List<String> named = readLeases.equals("all") ? matrix.regions() : List.of(readLeases.split(",", -1));
+        if (!matrix.regions().containsAll(named)) {
+            throw usage("--read-leases takes all, or some of " + String.join(", ", matrix.regions()) + ", not "
+                    + readLeases);
+        }
+        if (named.stream().allMatch(home(matrix)::equals)) {
+            throw usage("--read-leases must name a region other than the leader's, which is " + home(matrix));
+        }
+        return named.stream().distinct().toList();
     }
 
     /** For one system only: relays whose nodes are gone look for them again and again, which would slow down the next one. */
@@ -231,7 +274,7 @@ public final class GeoCommand implements Callable<Integer> {
             List<Fault> faults = faults(matrix).stream()
                     .flatMap(fault -> Collections.nCopies(times, fault).stream())
                     .toList();
-            return new GeoPlan(warmupSeconds, seconds, faults, faultSeconds, opsPerSecond);
+            return new GeoPlan(warmupSeconds, seconds, faults, faultSeconds, opsPerSecond, holders(matrix));
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
@@ -239,14 +282,37 @@ public final class GeoCommand implements Callable<Integer> {
 
     private List<Fault> faults(Matrix matrix) {
         if (faultNames == null) {
-            return Faults.of(matrix);
+            return readLeases == null ? Faults.of(matrix) : List.of(holderCrash(matrix), Faults.CRASH);
         }
-        List<Fault> faults = faultNames.equals(List.of("none")) ? List.of() : Faults.named(faultNames);
-        if (!Faults.of(matrix).containsAll(faults)) {
+        return faultNames.equals(List.of("none"))
+                ? List.of()
+                : faultNames.stream().map(name -> fault(name, matrix)).toList();
+    }
+
+    private Fault fault(String name, Matrix matrix) {
+        if (name.equalsIgnoreCase(HolderCrash.NAME)) {
+            return holderCrash(matrix);
+        }
+        Fault fault = Faults.named(List.of(name)).get(0);
+        if (readLeases != null && (fault == Faults.PARTITION || fault == Faults.CUTS)) {
+            // The client addresses in the log would lead around the cut; see TenureSystem.advertiseRelays.
+            throw usage("the fault " + name + " cannot be combined with --read-leases");
+        }
+        if (!Faults.of(matrix).contains(fault)) {
             throw new IllegalArgumentException(
                     "matrix " + matrix.name() + " cuts nothing; say what, with lines like: FROM > TO cut");
         }
-        return faults;
+        return fault;
+    }
+
+    /** It hits the holder that is farthest from the leader. */
+    private Fault holderCrash(Matrix matrix) {
+        String home = home(matrix);
+        return holders(matrix).stream()
+                .filter(region -> !region.equals(home))
+                .max(Comparator.comparingDouble(region -> matrix.roundTripMillis(home, region)))
+                .map(HolderCrash::new)
+                .orElseThrow(() -> usage("the fault holder needs --read-leases"));
     }
 
     private ClusterPlan nodes(int number, Path folder) {

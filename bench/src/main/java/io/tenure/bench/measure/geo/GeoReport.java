@@ -31,6 +31,9 @@ final class GeoReport {
     static Page of(GeoResults results, String picture) {
         GeoReport report = new GeoReport(results);
         report.head(picture);
+        if (!results.goals().isEmpty()) {
+            report.goals();
+        }
         report.roundTrips();
         results.systems().forEach(report::latencies);
         if (results.systems().size() > 1) {
@@ -48,6 +51,26 @@ final class GeoReport {
         page.paragraph("A node and clients in each region; " + results.network()
                 + ". All regions are under load at the same time; each figure is what clients of one region see.");
         page.picture(picture, "latencies by region, and what clients saw of each fault");
+    }
+
+    private void goals() {
+        page.heading(2, "Goals of read leases");
+        page.paragraph(
+                "Read leases were switched on in "
+                        + String.join(", ", results.systems().get(0).holders())
+                        + ". The floor of Tenure's writes therefore includes the round trip from the leader to the farthest holder,"
+                        + " and that of a default get (\"GET lease\") is the round trip to the nearest holder or to the leader."
+                        + " One write a second ran in the background while reads were measured. For a fault, the worst region counts.");
+        page.table(
+                List.of("goal", "clients in", "measured", "at most", "verdict"),
+                results.goals().stream()
+                        .map(goal -> List.of(
+                                goal.name(),
+                                goal.region(),
+                                goal.measuredText(),
+                                goal.limitText(),
+                                goal.met() ? "met" : "MISSED"))
+                        .toList());
     }
 
     private void roundTrips() {
@@ -82,7 +105,7 @@ final class GeoReport {
                         + " of a read that may be old (bounded) and of a client that only reads (session), the way to the nearest"
                         + " node. \"above\" is p50 less the floor.");
         List<List<String>> rows = new ArrayList<>();
-        for (Line line : Line.TENURE) {
+        for (Line line : results.lines()) {
             for (String region : trips.regions()) {
                 system.figures(region, line).ifPresent(figures -> rows.add(row(system, line, figures)));
             }
@@ -104,7 +127,7 @@ final class GeoReport {
     }
 
     private List<String> row(SystemResults system, Line line, RegionFigures figures) {
-        double floor = line.floor().millis(trips, figures.region(), system.leader());
+        double floor = line.floorMillis(trips, figures.region(), system);
         return List.of(
                 line.name(),
                 figures.region(),
@@ -125,13 +148,12 @@ final class GeoReport {
         List<String> head = new ArrayList<>(List.of("operation", "clients in", "floor"));
         results.systems().forEach(system -> head.add(system.note().name()));
         List<List<String>> rows = new ArrayList<>();
-        for (Line line : Line.TENURE) {
+        for (Line line : results.lines()) {
             for (String region : trips.regions()) {
                 List<String> row = new ArrayList<>(List.of(
                         line.name(),
                         region,
-                        millis(line.floor()
-                                .millis(trips, region, results.systems().get(0).leader()))));
+                        millis(line.floorMillis(trips, region, results.systems().get(0)))));
                 for (SystemResults system : results.systems()) {
                     Optional<RegionFigures> figures = system.figures(region, line);
                     row.add(figures.map(each -> millis(each.p50Millis()) + " / " + millis(each.p99Millis()))
@@ -144,7 +166,10 @@ final class GeoReport {
     }
 
     private void timelines(SystemResults system) {
-        page.heading(2, "When something happens to the leader: " + system.note().name());
+        page.heading(
+                2,
+                "When something happens to " + (results.goals().isEmpty() ? "the leader: " : "a node: ")
+                        + system.note().name());
         page.paragraph(
                 "The longest time without a successful write / read of clients of a region, in milliseconds, with what it is"
                         + " when nothing happens in the line \"(before)\". Clients in every region keep up a fixed rate, half writes, half"

@@ -114,8 +114,9 @@ public final class GeoReportCommand implements Callable<Integer> {
                 trips,
                 hosts,
                 plan,
-                List.of(new SystemResults(note, leader, figures, timelines(), troubles)),
-                List.of("Nobody was cut off: that is what --local is for."));
+                List.of(new SystemResults(note, leader, figures, timelines(), troubles, List.of())),
+                List.of("Nobody was cut off: that is what --local is for."),
+                List.of());
     }
 
     /** In the order in which they were played. */

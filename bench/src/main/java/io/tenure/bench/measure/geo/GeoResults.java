@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.geo;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 
@@ -12,6 +13,7 @@ import java.util.Map;
  * @param machine facts by name
  * @param plan facts on how it was measured, by name
  * @param leftOut what was asked for and is not here, and why, a sentence each
+ * @param goals the goals of read leases; empty in a run without them
  */
 record GeoResults(
         String title,
@@ -21,9 +23,16 @@ record GeoResults(
         Map<String, String> machine,
         Map<String, String> plan,
         List<SystemResults> systems,
-        List<String> leftOut) {
+        List<String> leftOut,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Goal> goals) {
     GeoResults {
         systems = List.copyOf(systems);
         leftOut = List.copyOf(leftOut);
+        goals = goals == null ? List.of() : List.copyOf(goals);
+    }
+
+    /** The lines that a report can show, in its order. */
+    List<Line> lines() {
+        return systems.get(0).holders().isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
     }
 }

@@ -13,6 +13,14 @@ interface GeoSystem extends AutoCloseable {
     /** What can be measured of it. */
     List<Line> lines();
 
+    /** The regions whose nodes have their read lease switched on. */
+    default List<String> holders() {
+        return List.of();
+    }
+
+    /** Waits until this client sends its default reads to the holder of a read lease, if one is nearer than the leader. Any thread. */
+    default void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {}
+
     /** The region of the node that leads, if a majority acknowledges one now. */
     Optional<String> leaderNow() throws InterruptedException;
 
@@ -34,7 +42,7 @@ interface GeoSystem extends AutoCloseable {
     /** Starts a node again that was ended, without waiting for it. */
     void start(String region) throws IOException;
 
-    /** Waits until every node is there and has what the others have. */
+    /** Waits until every node is there and has what the others have, and each holder has its read lease. */
     void awaitWhole() throws IOException, InterruptedException;
 
     @Override

@@ -25,16 +25,31 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
     /** Keeps everybody busy. */
     static final Line MANY_SETS = busy("SET", Workload.SET, Floor.TO_LEADER_AND_MAJORITY);
 
+    /** What the SDK does unless it is told otherwise. */
+    static final Line DEFAULT_GET = get("GET lease", BY_LEASE, Floor.TO_LEADER);
+
+    /** A read through the Redis port of the client's own region. */
+    static final Line REDIS_GET = get("GET Redis port", BY_LEASE, Floor.TO_NEAREST_AND_LEADER);
+
+    static final Line BOUNDED_GET =
+            get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), Floor.TO_NEAREST);
+
+    private static final Line QUORUM_GET =
+            get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY);
+
     /** All of Tenure's; a new mode of reads is a line here. */
     static final List<Line> TENURE = List.of(
             SET,
-            get("GET lease", BY_LEASE, Floor.TO_LEADER),
-            get("GET quorum", ReadOptions.of(ReadMode.QUORUM), Floor.TO_LEADER_AND_MAJORITY),
+            DEFAULT_GET,
+            QUORUM_GET,
             get("GET follower", ReadOptions.of(ReadMode.FOLLOWER), Floor.TO_NEAREST_AND_LEADER),
-            get("GET bounded 2 s", ReadOptions.notOlderThan(Duration.ofSeconds(2)), Floor.TO_NEAREST),
+            BOUNDED_GET,
             get("GET session", ReadOptions.of(ReadMode.SESSION), Floor.TO_NEAREST),
             MANY_SETS,
             busy("GET", Workload.GET, Floor.TO_LEADER));
+
+    /** Tenure's lines in a run with read leases. */
+    static final List<Line> WITH_READ_LEASES = List.of(SET, DEFAULT_GET, REDIS_GET, BOUNDED_GET, QUORUM_GET);
 
     /** Latencies of systems whose linearizable reads are confirmed by a majority. */
     static final List<Line> QUORUM_READS = TENURE.stream()
@@ -53,6 +68,20 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
     /** So many under way that they do wait: what counts is throughput. */
     private static Line busy(String name, Workload workload, Floor floor) {
         return new Line(name + " x" + MANY, workload, BY_LEASE, 0, MANY, floor);
+    }
+
+    /** What the distances cost a client in this region. Holders of read leases delay writes, and serve default reads. */
+    double floorMillis(RoundTrips trips, String client, SystemResults system) {
+        String leader = system.leader();
+        double millis = floor.millis(trips, client, leader);
+        for (String holder : system.holders()) {
+            if (workload == Workload.SET && !holder.equals(leader)) {
+                millis = Math.max(millis, trips.between(client, leader) + trips.between(leader, holder));
+            } else if (equals(DEFAULT_GET) || (equals(REDIS_GET) && holder.equals(client))) {
+                millis = Math.min(millis, trips.between(client, holder));
+            }
+        }
+        return millis;
     }
 
     /** How much of it there is, in words. */

@@ -1,10 +1,14 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadReport;
 import io.tenure.bench.load.LoadRun;
 import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
+import io.tenure.bench.load.Workload;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -16,6 +20,7 @@ import java.util.function.Consumer;
 /** Everything that is measured of one system, with its leader in one region. */
 final class SystemRun {
     private static final int ATTEMPTS_MAX = 3;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final GeoSystem system;
     private final Wan wan;
@@ -41,7 +46,7 @@ final class SystemRun {
             Preload.run(GeoPlan.of(Line.SET), List.of(target));
         }
         progress.accept(name + ": warming up");
-        for (Line line : GeoPlan.WARMUP) {
+        for (Line line : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
             measure(line);
         }
         List<RegionFigures> figures = new ArrayList<>();
@@ -55,7 +60,7 @@ final class SystemRun {
             timelines.add(new TimelineRun(system, wan, plan).run(fault));
             comeHome();
         }
-        return new SystemResults(system.note(), home, figures, timelines, troubles);
+        return new SystemResults(system.note(), home, figures, timelines, troubles, system.holders());
     }
 
     private void comeHome() throws IOException, InterruptedException {
@@ -67,7 +72,8 @@ final class SystemRun {
     /** Figures of two leaders in one table would mean nothing: it is done again if the leader changes, and told. */
     private List<RegionFigures> measureAtHome(Line line) throws IOException, InterruptedException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-            List<RegionFigures> figures = measure(line);
+            List<RegionFigures> figures = plan.holders().isEmpty() ? measure(line) : measureWithReadLeases(line);
+            figures.forEach(SystemRun::checkAnySucceeded);
             String leader = system.leader();
             if (leader.equals(home)) {
                 return figures;
@@ -79,6 +85,35 @@ final class SystemRun {
             comeHome();
         }
         return List.of();
+    }
+
+    /** A short window of the warm-up may pass without a success while the nodes are cold, but a measured one may not. */
+    private static void checkAnySucceeded(RegionFigures figures) {
+        if (figures.operations() == 0) {
+            throw new IllegalStateException(figures.line() + ": no operation of clients in " + figures.region()
+                    + " succeeded; the first failure: "
+                    + (figures.firstError().isEmpty() ? "none" : figures.firstError()));
+        }
+    }
+
+    /** Reads at a holder are slower while their key is being written, so they are measured beside a trickle of writes. */
+    private List<RegionFigures> measureWithReadLeases(Line line) throws IOException, InterruptedException {
+        // The load before may have cost a holder its lease.
+        system.awaitWhole();
+        if (line.workload() != Workload.GET) {
+            return measure(line);
+        }
+        try (Target writer = system.connect(home, Line.SET)) {
+            Load writes = new Load(GeoPlan.backgroundWrites(), List.of(writer), new Latencies(), operation -> {});
+            writes.start();
+            try {
+                return measure(line);
+            } finally {
+                if (!writes.stop(PATIENCE) || writes.firstError() != null) {
+                    troubles.add(line.name() + ": a write in the background did not succeed: " + writes.firstError());
+                }
+            }
+        }
     }
 
     private List<RegionFigures> measure(Line line) throws IOException, InterruptedException {
@@ -109,12 +144,11 @@ final class SystemRun {
     }
 
     private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
+        if (line.equals(Line.DEFAULT_GET)) {
+            system.awaitNearestHolder(region, home, target);
+        }
         LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
         LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
-        if (report.latencies().getTotalCount() == 0) {
-            throw new IllegalStateException(
-                    "no operation of clients in " + region + " succeeded; the first failure: " + run.firstError());
-        }
         return RegionFigures.of(region, line, report, run.firstError());
     }
 }

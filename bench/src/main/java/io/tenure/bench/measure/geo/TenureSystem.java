@@ -2,17 +2,23 @@ package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.process.AllPorts;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.ReadLeases;
+import io.tenure.bench.process.Surroundings;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TenureClient;
+import io.tenure.client.members.MemberChange;
 import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,27 +40,112 @@ final class TenureSystem implements GeoSystem {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    private static final String FORWARDING_CAVEAT =
+            "A Redis port that forwards a read to the leader pays the round trip of the"
+                    + " region that is farthest from the leader, so its figures are too high in other regions without a read lease.";
+
+    /** A smaller gain cannot be told from noise. */
+    private static final double HOLDER_GAIN_MILLIS_MIN = 5;
+
     private final Wan wan;
+    private final List<String> holders;
+    private final AllPorts ports;
     private final List<String> regions;
     private final ProcessCluster cluster;
     private final List<String> chosen = new ArrayList<>(SETTINGS);
     /** What clients of a region connect to. */
     private final Map<String, String> addresses = new HashMap<>();
 
-    /** Starts the nodes. */
-    TenureSystem(Wan wan, ClusterPlan plan) throws IOException {
+    private final Map<Integer, Integer> peerRelayPorts = new HashMap<>();
+
+    /** Starts the nodes. {@link #switchOnHolders} gives read leases to those in the regions {@code holders}. */
+    TenureSystem(Wan wan, ClusterPlan plan, List<String> holders) throws IOException {
         this.wan = wan;
+        this.holders = holders;
         regions = wan.matrix().regions();
+        ports = new AllPorts(regions.size());
         if (plan.settings().contains(ADAPTIVE + true)) {
             chosen.add("timing fitted to the distances (adaptiveTiming)");
         }
-        cluster = new ProcessCluster(plan, wan);
+        cluster = new ProcessCluster(plan, new Surroundings() {
+            @Override
+            public int peerPort(int from, int to, int peerPort) throws IOException {
+                return holders.isEmpty() ? wan.peerPort(from, to, peerPort) : peerRelayPort(to, peerPort);
+            }
+
+            @Override
+            public List<String> settings(int id) {
+                return holders.isEmpty() ? List.of() : ports.settings(id);
+            }
+        });
         cluster.startAll();
+    }
+
+    private int peerRelayPort(int id, int peerPort) throws IOException {
+        if (!peerRelayPorts.containsKey(id)) {
+            peerRelayPorts.put(id, wan.openForPeers(id, peerPort));
+        }
+        return peerRelayPorts.get(id);
+    }
+
+    /**
+     * Once the members have changed, nodes and clients also use the addresses in the log, so those must lead through the emulated
+     * network too. A node has only one client address there. It gets the route from the farthest region, which is nobody's shortcut.
+     */
+    private void advertiseRelays() throws IOException {
+        try (TenureClient client =
+                TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(PATIENCE))) {
+            for (int id : cluster.ids()) {
+                String region = regions.get(id);
+                String farthest = Collections.max(
+                        regions,
+                        Comparator.comparingDouble(other -> wan.matrix().roundTripMillis(other, region)));
+                client.changeMembers(MemberChange.update(id)
+                        .withPeerAddress("127.0.0.1:" + peerRelayPort(id, cluster.peerPort(id)))
+                        .withClientAddress(
+                                "127.0.0.1:" + wan.openForClients(farthest, region, cluster.clientPort(id))));
+            }
+        }
+    }
+
+    void switchOnHolders() throws IOException, InterruptedException {
+        if (!holders.isEmpty()) {
+            awaitWhole();
+            advertiseRelays();
+            ReadLeases.set(cluster, holders.stream().map(regions::indexOf).toList(), true);
+            chosen.add("read leases in " + String.join(", ", holders));
+        }
+    }
+
+    @Override
+    public List<String> holders() {
+        return holders;
+    }
+
+    /** The SDK does not tell where it reads. A read that is faster than the round trip to the leader was served by a holder. */
+    @Override
+    public void awaitNearestHolder(String region, String leader, Target client) throws InterruptedException {
+        double leaderMillis = wan.matrix().roundTripMillis(region, leader);
+        if (holders.stream()
+                .anyMatch(holder ->
+                        wan.matrix().roundTripMillis(region, holder) < leaderMillis - HOLDER_GAIN_MILLIS_MIN)) {
+            Await.await(
+                    PATIENCE,
+                    () -> readsWithin(client, leaderMillis) ? Boolean.TRUE : null,
+                    () -> "a read at a holder by the client in " + region);
+        }
+    }
+
+    private static boolean readsWithin(Target client, double millis) {
+        long begin = System.nanoTime();
+        return client.get("any")
+                .handle((value, error) -> error == null && System.nanoTime() - begin < millis * 1e6)
+                .join();
     }
 
     @Override
     public SystemNote note() {
-        return new SystemNote(NAME, version(), chosen, List.of());
+        return new SystemNote(NAME, version(), chosen, holders.isEmpty() ? List.of() : List.of(FORWARDING_CAVEAT));
     }
 
     static String version() {
@@ -63,7 +154,7 @@ final class TenureSystem implements GeoSystem {
 
     @Override
     public List<Line> lines() {
-        return Line.TENURE;
+        return holders.isEmpty() ? Line.TENURE : Line.WITH_READ_LEASES;
     }
 
     @Override
@@ -104,6 +195,14 @@ final class TenureSystem implements GeoSystem {
      */
     @Override
     public Target connect(String region, Line line) throws IOException, InterruptedException {
+        if (line.equals(Line.REDIS_GET)) {
+            Target redis = new RedisReader(wan.openForClients(region, region, ports.redis(regions.indexOf(region))));
+            Await.await(
+                    PATIENCE,
+                    () -> readsWithin(redis, (double) PATIENCE.toMillis()) ? Boolean.TRUE : null,
+                    () -> "an answer of the Redis port in " + region + ". " + cluster.describe());
+            return redis;
+        }
         TenureClient client = TenureClient.connect(ClientOptions.of(addressesFrom(region)));
         Await.await(
                 PATIENCE,
@@ -147,6 +246,9 @@ final class TenureSystem implements GeoSystem {
     public void awaitWhole() throws InterruptedException {
         for (int id : cluster.ids()) {
             cluster.awaitCaughtUp(id, PATIENCE);
+        }
+        if (!holders.isEmpty()) {
+            ReadLeases.awaitGranted(cluster);
         }
     }
 

@@ -47,6 +47,9 @@ final class TimelineRun {
                 clients.add(new Clients(region, target, load, operations));
             }
             clients.forEach(each -> each.load.start());
+            for (Clients each : clients) {
+                system.awaitNearestHolder(each.region, leader, each.target);
+            }
             pause(WARMUP_SECONDS);
             long begin = System.nanoTime();
             pause(BEFORE_SECONDS);

@@ -32,6 +32,11 @@ final class Wan implements Surroundings, AutoCloseable {
         return net.open(node(from), node(to), port);
     }
 
+    /** The one port at which the nodes of all other regions reach this node. */
+    int openForPeers(int id, int peerPort) throws IOException {
+        return net.openForPeers(each -> node(matrix.regions().get(each)), id, peerPort);
+    }
+
     /** The port at which clients in a region reach a service in another, or in their own. */
     int openForClients(String from, String to, int port) throws IOException {
         return net.open(clients(from), node(to), port);

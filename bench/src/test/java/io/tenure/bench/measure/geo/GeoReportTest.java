@@ -58,8 +58,9 @@ final class GeoReportTest {
                 trips,
                 Map.of("CPU", "two"),
                 Map.of("date", "today"),
-                List.of(new SystemResults(note, "a", figures, List.of(timelines), List.of("it was late"))),
-                List.of("etcd is left out"));
+                List.of(new SystemResults(note, "a", figures, List.of(timelines), List.of("it was late"), List.of())),
+                List.of("etcd is left out"),
+                List.of());
     }
 
     @Test
@@ -75,7 +76,50 @@ final class GeoReportTest {
                         "| (before) | 12 / 12 |",
                         "- crash, a, writes: 3 not done, 0 of unknown outcome; the first: late\n",
                         "- etcd is left out\n- Tenure, it was late\n")
-                .doesNotContain("Side by side");
+                .doesNotContain("Side by side", "read lease");
+    }
+
+    @Test
+    void holdersChangeTheFloorsAndEachGoalGetsAVerdict() {
+        List<RegionFigures> figures = List.of(
+                figures(Line.SET, "a", 33),
+                figures(Line.SET, "b", 54),
+                figures(Line.DEFAULT_GET, "b", 20),
+                figures(Line.DEFAULT_GET, "c", 1),
+                figures(Line.REDIS_GET, "b", 21),
+                figures(Line.REDIS_GET, "c", 3),
+                figures(Line.BOUNDED_GET, "c", 1));
+        SystemNote note = new SystemNote("Tenure", "1", List.of(), List.of());
+        SystemResults system = new SystemResults(
+                note, "a", figures, List.of(crash(900, "b"), crash(2_900, "b")), List.of(), List.of("c"));
+        GeoResults results = new GeoResults(
+                "Title",
+                "emulated",
+                trips,
+                trips,
+                Map.of(),
+                Map.of(),
+                List.of(system),
+                List.of(),
+                ReadLeaseGoals.of(system, trips));
+
+        assertThat(GeoReport.of(results, "geo.png").markdown())
+                .contains(
+                        "| SET | a | 100/s | 31.0 |",
+                        "| GET lease | b | 100/s | 20.0 |",
+                        "| GET lease | c | 100/s | 1.0 |",
+                        "| GET Redis port | b | 100/s | 21.0 |",
+                        "| GET Redis port | c | 100/s | 1.0 |",
+                        "| default get through the SDK: p50, ms | a | not measured | 1.50 | MISSED |",
+                        "| default get through the SDK: p50, ms | c | 1 | 1.50 | met |",
+                        "| GET through the Redis port: p99 above that of bounded reads, ms | c | 2 | 1 | MISSED |",
+                        "| kill -9 of the leader: time until writes resume, ms | all | 2,900 | 2,800 | MISSED |",
+                        "| kill -9 of the leader: failed operations | all | 18 | 0 | MISSED |")
+                .doesNotContain("p50, ms | b |", "kill -9 of a holder");
+        assertThat(results.goals())
+                .filteredOn(goal -> goal.name().startsWith("write"))
+                .extracting(Goal::met)
+                .containsExactly(true, false, false);
     }
 
     @Test
@@ -93,6 +137,7 @@ final class GeoReportTest {
         assertThat(folder.resolve(ResultFiles.SUMMARY)).isNotEmptyFile();
         GeoResults read = new ObjectMapper().readValue(Files.readString(folder.resolve("geo.json")), GeoResults.class);
         assertThat(read).isEqualTo(results());
+        assertThat(folder.resolve("geo.json")).content().doesNotContain("holders", "goals");
         assertThat(read.systems().get(0).figures().get(0).latencies().getTotalCount())
                 .isEqualTo(50);
         try (HistogramLogReader log =
