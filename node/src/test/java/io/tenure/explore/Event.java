@@ -39,7 +39,7 @@ sealed interface Event {
     record Crash(int writes, boolean torn, boolean noted) implements Event {}
 
     /** Real time passes; the node's clock counts it at its own rate. */
-    record Pass() implements Event {}
+    record Pass(long millis) implements Event {}
 
     /** Steps of a turn of the raft agent and of the applier, where these are explored one by one. */
     enum Step implements Event {

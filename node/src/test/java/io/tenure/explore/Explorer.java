@@ -77,7 +77,7 @@ final class Explorer {
         this.timeout = locals.idOf(new Event.Timeout());
         this.beat = locals.idOf(new Event.Beat());
         this.diskDone = locals.idOf(new Event.DiskDone());
-        this.pass = locals.idOf(new Event.Pass());
+        this.pass = locals.idOf(new Event.Pass(scope.tickMillis()));
         for (Bound bound : Bound.values()) {
             left.put(bound, new Counter());
         }
@@ -148,11 +148,13 @@ final class Explorer {
     private void offerFirst() {
         int rates = scope.skew ? 1 << NODES : 1;
         for (int bits = 0; bits < rates; bits++) {
-            next[0] = histories.id(History.BEGIN);
+            int[] first = new int[NODES];
             for (int node = 0; node < NODES; node++) {
                 int rate = !scope.skew ? 0 : (bits >>> node & 1) == 0 ? -1 : 1;
-                next[1 + node] = locals.boot(node, rate);
+                first[node] = locals.boot(node, rate);
             }
+            next[0] = histories.id(scope.settled ? new SettledStart(locals, first).settle() : History.BEGIN);
+            System.arraycopy(first, 0, next, 1, NODES);
             nextLength = FIRST_MESSAGE;
             offer(NOTHING, NOTHING);
         }

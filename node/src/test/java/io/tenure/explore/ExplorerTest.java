@@ -48,6 +48,22 @@ class ExplorerTest {
         assertThat(result.isExhausted()).isTrue();
     }
 
+    @Test
+    void aHolderHasEveryCommittedEntryAcrossAChangeOfLeader() {
+        Explorer explorer = new Explorer(scope("--holder 1 --settled 1 --elections 1 --crashes 0 --ticks 0"));
+
+        ExplorerResult result = explorer.run(Integer.MAX_VALUE, NANOS_MAX, progress -> {});
+
+        assertThat(result.violation()).as("%s", result.story()).isNull();
+        assertThat(result.isExhausted()).isTrue();
+        assertThat(explorer.hasFound(node -> node.holdsReadLease && node.term == 1 && node.readable >= 0))
+                .as("the holder reads under its read lease in the second term")
+                .isTrue();
+        assertThat(explorer.hasFound(node -> node.holdsReadLease && node.readable < 0))
+                .as("a write in flight keeps the holder from reading")
+                .isTrue();
+    }
+
     /** Were the core to care for names, some configuration would have no counterpart under another name. */
     @ParameterizedTest
     @ValueSource(

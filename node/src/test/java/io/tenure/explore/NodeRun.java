@@ -122,8 +122,8 @@ final class NodeRun {
             turn(scope.conditions ? judge() : new Input.Read(QUORUM_READ_TICKET, Entry.NO_KEY));
         } else if (event instanceof Event.DiskDone) {
             completeWrite();
-        } else if (event instanceof Event.Pass) {
-            now += scope.tickNanos(rate);
+        } else if (event instanceof Event.Pass pass) {
+            now += scope.countedNanos(pass.millis(), rate);
         } else if (event instanceof Event.Crash crash) {
             crash(crash);
         } else {

@@ -54,6 +54,9 @@ final class Scope {
     /** Whether the first configuration names {@link #HOLDER} as the holder of a read lease. */
     boolean holder;
 
+    /** Whether the scope begins at a {@link SettledStart} instead of the first boot. */
+    boolean settled;
+
     /** A leader may begin this change whenever its log lacks it. */
     MemberChange change = MemberChange.NONE;
 
@@ -68,7 +71,7 @@ final class Scope {
     /** A read lease has a fixed length. It outlasts one such step, and after two it has ended at the holder and at the leader. */
     private static final long HOLDER_TICK_MILLIS = 600;
 
-    private long tickMillis() {
+    long tickMillis() {
         return holder ? HOLDER_TICK_MILLIS : TICK_MILLIS;
     }
 
@@ -79,7 +82,12 @@ final class Scope {
 
     /** What a clock of this rate counts in one step of real time. */
     long tickNanos(int rate) {
-        return Math.round(tickMillis() * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
+        return countedNanos(tickMillis(), rate);
+    }
+
+    /** What a clock of this rate counts in so much real time. */
+    long countedNanos(long millis, int rate) {
+        return Math.round(millis * NANOS_PER_MILLI * (1 + rate * clockDriftMax));
     }
 
     /** The most that a clock counts in one. */
@@ -128,6 +136,7 @@ final class Scope {
             case "--stepped-reads" -> steppedReads = value;
             case "--strict" -> strict = value != 0;
             case "--holder" -> holder = value != 0;
+            case "--settled" -> settled = value != 0;
             case "--change" -> {
                 if (value >= CHANGES.size()) {
                     return false;
@@ -155,6 +164,7 @@ final class Scope {
                 + quorumReads + (conditions ? " conditions, " : " reads by quorum, ") + steppedReads + " reads in steps"
                 + (deadlines ? ", deadlines" : "") + (strict ? ", strict lease" : "")
                 + (holder ? ", one holder of a read lease" : "")
+                + (settled ? ", from a settled cluster" : "")
                 + (change == MemberChange.NONE ? "" : ", one change of members: " + change);
     }
 }

@@ -1,0 +1,73 @@
+package io.tenure.explore;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+/**
+ * Brings three nodes that have just booted to where a healthy cluster spends its time: node 1 leads, all know that its first entry is
+ * committed, a holder has its read lease, and no message is on its way. A scope that begins there leaves out the many orders of the
+ * first election, and so can afford more of what follows.
+ */
+final class SettledStart {
+    private static final int LEADER = 1;
+
+    /** Long enough for the leader to tell its followers of the commit. That message carries the first grant. */
+    private static final long PAUSE_MILLIS = 10;
+
+    private final LocalStates locals;
+    private final int[] states;
+    private final ArrayDeque<Integer> messages = new ArrayDeque<>();
+    private History history = History.BEGIN;
+
+    /** {@code states} has the state of each node. {@link #settle} changes it. */
+    SettledStart(LocalStates locals, int[] states) {
+        this.locals = locals;
+        this.states = states;
+    }
+
+    /** Returns the history that leads to the settled states. It uses up nothing of the scope. */
+    History settle() {
+        take(LEADER, locals.idOf(new Event.Timeout()));
+        deliverAll();
+        for (int node = 0; node < Scope.NODES; node++) {
+            take(node, locals.idOf(new Event.Pass(PAUSE_MILLIS)));
+        }
+        take(LEADER, locals.idOf(new Event.Beat()));
+        deliverAll();
+        return history;
+    }
+
+    private void deliverAll() {
+        while (!messages.isEmpty()) {
+            int message = messages.remove();
+            take(locals.receiver(message), message);
+        }
+    }
+
+    /** The node takes the event, and then does all that it can do by itself. */
+    private void take(int node, int event) {
+        Facts before = locals.facts(states[node]);
+        LocalStates.Outcome outcome = locals.outcome(states[node], event);
+        if (outcome.violation != null) {
+            throw outcome.violation;
+        }
+        states[node] = outcome.state;
+        for (int message : outcome.sent) {
+            messages.add(message);
+        }
+        Facts[] all = Arrays.stream(states).mapToObj(locals::facts).toArray(Facts[]::new);
+        history = history.after(before, outcome, all, node);
+        Event next = nextOwnEvent(all[node]);
+        if (next != null) {
+            take(node, locals.idOf(next));
+        }
+    }
+
+    private static Event nextOwnEvent(Facts node) {
+        return switch (node.phase) {
+            case TO_PUBLISH -> Event.Step.PUBLISH;
+            case TO_HAND_OVER -> Event.Step.HAND_OVER;
+            case IDLE -> node.writes > 0 ? new Event.DiskDone() : node.apply;
+        };
+    }
+}
