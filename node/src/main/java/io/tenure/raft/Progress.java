@@ -48,6 +48,7 @@ final class Progress {
     /** The follower's number of what was heard of it last; 0 if it had none. */
     private long stamp;
 
+    /** A grant counts from this time. It is never too early, because a turn reads the clock after it has taken its messages. */
     private long stampReceivedNanos;
 
     /** Of a learner: the end of the leader's log at some moment, which it has yet to reach, and that moment. */

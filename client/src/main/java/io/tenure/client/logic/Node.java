@@ -134,7 +134,9 @@ final class Node {
 
     /** A round trip that the node answers at once was measured. */
     void measured(long nanos) {
-        roundTripNanos = roundTripNanos == 0 ? Math.max(1, nanos) : (7 * roundTripNanos + nanos) / 8;
+        // A pause can only lengthen a sample, so a shorter one is believed at once.
+        roundTripNanos =
+                roundTripNanos == 0 || nanos < roundTripNanos ? Math.max(1, nanos) : (7 * roundTripNanos + nanos) / 8;
     }
 
     /** Of late; 0 if it was never measured. */
