@@ -37,7 +37,10 @@ public final class TokenFile {
         try {
             file = FileChannel.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly);
         } catch (FileAlreadyExistsException e) {
-            throw new IOException(name + " already exists; give --token-out the name of a new file", e);
+            throw new IOException(
+                    name
+                            + " already exists; give --token-out the name of a new file. If an earlier command was interrupted, the token in that file may not be valid",
+                    e);
         } catch (NoSuchFileException e) {
             throw new IOException("cannot create " + name + ": its directory does not exist", e);
         } catch (AccessDeniedException e) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tenure.bench.load.EtcdTarget;
 import io.tenure.bench.load.Target;
+import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.transport.FreePorts;

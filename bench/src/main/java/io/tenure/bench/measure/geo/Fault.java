@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 
 /** Something that happens to the leader, or to another node, while clients of all regions are at work. */

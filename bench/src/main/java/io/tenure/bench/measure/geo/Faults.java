@@ -1,5 +1,7 @@
 package io.tenure.bench.measure.geo;
 
+import io.tenure.bench.measure.geo.network.Matrix;
+import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.measure.compare.Machine;
+import io.tenure.bench.measure.geo.network.EchoTrips;
+import io.tenure.bench.measure.geo.network.Matrix;
+import io.tenure.bench.measure.geo.network.RoundTrips;
+import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.Folders;
 import io.tenure.bench.process.JvmOptions;

@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.bench.measure.geo.network.RoundTrips;
 import io.tenure.command.InputFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

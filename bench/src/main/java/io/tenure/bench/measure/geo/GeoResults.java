@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.util.List;
 import java.util.Map;
 

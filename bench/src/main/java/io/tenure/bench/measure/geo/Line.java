@@ -1,6 +1,8 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.measure.geo.network.Floor;
+import io.tenure.bench.measure.geo.network.RoundTrips;
 import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

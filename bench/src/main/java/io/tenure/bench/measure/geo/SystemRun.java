@@ -7,6 +7,7 @@ import io.tenure.bench.load.LoadRun;
 import io.tenure.bench.load.Preload;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.measure.geo.network.Wan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

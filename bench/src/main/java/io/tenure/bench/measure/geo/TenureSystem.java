@@ -2,6 +2,7 @@ package io.tenure.bench.measure.geo;
 
 import io.tenure.bench.load.Target;
 import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.AllPorts;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClusterPlan;

@@ -4,6 +4,7 @@ import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.Target;
 import io.tenure.bench.measure.geo.Timeline.Seen;
+import io.tenure.bench.measure.geo.network.Wan;
 import io.tenure.bench.process.Await;
 import io.tenure.history.Operation;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.LoadReport;
 import io.tenure.bench.measure.geo.Timeline.Seen;
 import io.tenure.bench.measure.geo.Timeline.Step;
+import io.tenure.bench.measure.geo.network.RoundTrips;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
-import io.tenure.bench.measure.geo.Matrix.Way;
+import io.tenure.bench.measure.geo.network.Matrix.Way;
 import io.tenure.bench.relay.Cut;
 import io.tenure.bench.relay.LinkConditions;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
 import io.tenure.bench.process.Await;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Measures an emulated network: a byte goes from each region to an echo in each region and back, again and again. */
-final class EchoTrips {
+public final class EchoTrips {
     /** The first makes the connection. */
     private static final int LEFT_OUT = 3;
     /** Between neighbours and before all else, for the JVM to compile what a relay does. */
@@ -38,7 +38,7 @@ final class EchoTrips {
      * @param samples of each way
      * @param quantile of them that counts: 0 is the shortest, 0.5 the median
      */
-    static RoundTrips measure(Wan wan, int samples, double quantile) throws IOException, InterruptedException {
+    public static RoundTrips measure(Wan wan, int samples, double quantile) throws IOException, InterruptedException {
         List<String> regions = wan.matrix().regions();
         ExecutorService threads = Executors.newCachedThreadPool(EchoTrips::daemon);
         try (ServerSocket echo =

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
 import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.Cut;
@@ -13,32 +13,32 @@ import java.util.function.BiPredicate;
  * A network between regions on this machine, as a matrix has it. Node i of a cluster is in region i of the matrix; clients
  * are in regions, too, each beside a node, and reach every node through the matrix. One thread controls it.
  */
-final class Wan implements Surroundings, AutoCloseable {
+public final class Wan implements Surroundings, AutoCloseable {
     private final Matrix matrix;
     private final RelayNet net;
 
-    Wan(Matrix matrix, long seed) {
+    public Wan(Matrix matrix, long seed) {
         this.matrix = matrix;
         net = new RelayNet(seed);
         restore();
     }
 
-    Matrix matrix() {
+    public Matrix matrix() {
         return matrix;
     }
 
     /** The port at which a node reaches its peers in another region, or in its own. */
-    int openForNodes(String from, String to, int port) throws IOException {
+    public int openForNodes(String from, String to, int port) throws IOException {
         return net.open(node(from), node(to), port);
     }
 
     /** The one port at which the nodes of all other regions reach this node. */
-    int openForPeers(int id, int peerPort) throws IOException {
+    public int openForPeers(int id, int peerPort) throws IOException {
         return net.openForPeers(each -> node(matrix.regions().get(each)), id, peerPort);
     }
 
     /** The port at which clients in a region reach a service in another, or in their own. */
-    int openForClients(String from, String to, int port) throws IOException {
+    public int openForClients(String from, String to, int port) throws IOException {
         return net.open(clients(from), node(to), port);
     }
 
@@ -48,7 +48,7 @@ final class Wan implements Surroundings, AutoCloseable {
      * @param addresses by which they are known, one for each region; they need not exist
      * @param ports where they listen
      */
-    int openProxy(String from, List<String> addresses, List<Integer> ports) throws IOException {
+    public int openProxy(String from, List<String> addresses, List<Integer> ports) throws IOException {
         List<RelayNet.Service> services = new ArrayList<>();
         for (int i = 0; i < ports.size(); i++) {
             services.add(
@@ -71,17 +71,17 @@ final class Wan implements Surroundings, AutoCloseable {
     }
 
     /** Nothing gets into the region or out of it; inside, everything works. */
-    void isolate(String region) {
+    public void isolate(String region) {
         cut((from, to) -> !from.equals(to) && (from.equals(region) || to.equals(region)), true);
     }
 
     /** Nothing gets to the node in the region or from it, not even inside; its clients reach the others. */
-    void silence(String region) {
+    public void silence(String region) {
         cut((from, to) -> to.equals(region), false);
     }
 
     /** Nothing arrives on the ways that the matrix names for it; the ways back work. */
-    void cutOneWay() {
+    public void cutOneWay() {
         for (Matrix.Way way : matrix.cuts()) {
             LinkConditions cut = matrix.way(way.from(), way.to()).with(Cut.HOLD);
             net.set(node(way.from()), node(way.to()), cut);
@@ -91,7 +91,7 @@ final class Wan implements Surroundings, AutoCloseable {
     }
 
     /** The network is as the matrix has it. */
-    void restore() {
+    public void restore() {
         cut((from, to) -> false, false);
     }
 

@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
 import io.tenure.bench.relay.LinkConditions;
 import io.tenure.command.InputFile;
@@ -16,32 +16,32 @@ import java.util.Set;
  *
  * @param regions in the order of the file
  * @param ways what each of them is like; one from every region to every region, itself included
- * @param cuts those that {@link Faults#CUTS} cuts, in this direction only
+ * @param cuts those that the fault {@code cuts} cuts, in this direction only
  */
-record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, Set<Way> cuts) {
+public record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, Set<Way> cuts) {
     /** Those that come with this program. */
-    static final List<String> KNOWN = List.of("gcp3", "gcp3us", "gcp5");
+    public static final List<String> KNOWN = List.of("gcp3", "gcp3us", "gcp5");
 
     private static final double NANOS_PER_MILLI = 1e6;
 
-    Matrix {
+    public Matrix {
         regions = List.copyOf(regions);
         ways = Map.copyOf(ways);
         cuts = Set.copyOf(cuts);
     }
 
     /** A way in one direction. */
-    record Way(String from, String to) {}
+    public record Way(String from, String to) {}
 
     /**
      * One that comes with this program, or one from a file.
      *
      * @throws IllegalArgumentException if there is no such thing, or the file is wrong; the message says what is
      */
-    static Matrix of(String nameOrFile) throws IOException {
+    public static Matrix of(String nameOrFile) throws IOException {
         if (KNOWN.contains(nameOrFile)) {
             String resource = nameOrFile + ".matrix";
-            try (InputStream in = Matrix.class.getResourceAsStream(resource)) {
+            try (InputStream in = Matrix.class.getResourceAsStream("/io/tenure/bench/measure/geo/" + resource)) {
                 String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
                 return MatrixFile.parse(nameOrFile, resource, text.lines().toList());
             }
@@ -55,17 +55,17 @@ record Matrix(String name, List<String> regions, Map<Way, LinkConditions> ways, 
         return MatrixFile.parse(name, nameOrFile, MatrixFile.lines(InputFile.read(file, MatrixFile.BYTES_MAX)));
     }
 
-    LinkConditions way(String from, String to) {
+    public LinkConditions way(String from, String to) {
         return ways.get(new Way(from, to));
     }
 
     /** There and back, without jitter. */
-    double roundTripMillis(String from, String to) {
+    public double roundTripMillis(String from, String to) {
         return (way(from, to).delay().toNanos() + way(to, from).delay().toNanos()) / NANOS_PER_MILLI;
     }
 
     /** All round trips as they should be. */
-    RoundTrips roundTrips() {
+    public RoundTrips roundTrips() {
         return RoundTrips.of(regions, this::roundTripMillis);
     }
 }

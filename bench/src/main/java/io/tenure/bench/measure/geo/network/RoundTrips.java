@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,13 +9,13 @@ import java.util.function.ToDoubleBiFunction;
  *
  * @param millis a row for each region, in which the column of each region has the time there and back
  */
-record RoundTrips(List<String> regions, List<List<Double>> millis) {
-    RoundTrips {
+public record RoundTrips(List<String> regions, List<List<Double>> millis) {
+    public RoundTrips {
         regions = List.copyOf(regions);
         millis = millis.stream().map(List::copyOf).toList();
     }
 
-    static RoundTrips of(List<String> regions, ToDoubleBiFunction<String, String> millis) {
+    public static RoundTrips of(List<String> regions, ToDoubleBiFunction<String, String> millis) {
         return new RoundTrips(
                 regions,
                 regions.stream()
@@ -25,7 +25,7 @@ record RoundTrips(List<String> regions, List<List<Double>> millis) {
                         .toList());
     }
 
-    double between(String from, String to) {
+    public double between(String from, String to) {
         return millis.get(regions.indexOf(from)).get(regions.indexOf(to));
     }
 
@@ -34,7 +34,7 @@ record RoundTrips(List<String> regions, List<List<Double>> millis) {
      *
      * @param nodes regions that have a node, the leader's included
      */
-    double toMajority(String leader, List<String> nodes) {
+    public double toMajority(String leader, List<String> nodes) {
         List<String> others = new ArrayList<>(nodes);
         others.remove(leader);
         List<Double> distances =
@@ -44,7 +44,7 @@ record RoundTrips(List<String> regions, List<List<Double>> millis) {
     }
 
     /** The largest difference to what was wanted. */
-    double largestDifference(RoundTrips wanted) {
+    public double largestDifference(RoundTrips wanted) {
         double largest = 0;
         for (String from : regions) {
             for (String to : regions) {
@@ -55,7 +55,7 @@ record RoundTrips(List<String> regions, List<List<Double>> millis) {
     }
 
     /** Where a leader makes writes of clients everywhere take the least time on average. */
-    String bestLeader() {
+    public String bestLeader() {
         String best = regions.get(0);
         for (String region : regions) {
             if (meanWriteMillis(region) < meanWriteMillis(best)) {

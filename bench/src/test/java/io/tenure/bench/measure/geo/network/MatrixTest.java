@@ -1,4 +1,4 @@
-package io.tenure.bench.measure.geo;
+package io.tenure.bench.measure.geo.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
