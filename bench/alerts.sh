@@ -174,9 +174,23 @@ write_and_read() {
   ask "$(http 1)/keys/name[1-5]" > /dev/null
 }
 
-transfer() {
-  printf 'transfer %s\n' 1 2 0 1 2 0 | "$java" "${jvm[@]}" -jar "$root/client/target/kv.jar" \
+kv_shell() {
+  "$java" "${jvm[@]}" -jar "$root/client/target/kv.jar" \
     --cluster "127.0.0.1:$((base + 200)),127.0.0.1:$((base + 201)),127.0.0.1:$((base + 202))" shell > /dev/null 2>&1
+}
+transfer() { printf 'transfer %s\n' 1 2 0 1 2 0 | kv_shell; }
+read_leases() { printf 'members update %s --read-lease %s\n' 0 "$1" 1 "$1" 2 "$1" | kv_shell; } # on|off
+
+# Both followers in turn, because a holder that has delayed a write gets no read lease for 5 s.
+pause_holders() {
+  local id leads
+  leads="$(leader)" || return 0
+  for id in 0 1 2; do
+    [ "$id" != "$leads" ] || continue
+    kill -STOP "${pids[id]}"
+    ask --request PUT --data Sam "$(http "$leads")/keys/name1" > /dev/null || true
+    kill -CONT "${pids[id]}"
+  done
 }
 
 # For less than a lease. A follower would not notice: it has no timer that is due so soon.
@@ -237,6 +251,9 @@ fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
 fire TenureCertificateReloadFailing "the key file overwritten" spoil_key
+read_leases on
+fire TenureReadLeaseDelaysWrites "SIGSTOP of each holder of a read lease during a write, again and again" pause_holders
+read_leases off
 fire TenureLongPauses "SIGSTOP of the leader for 0.6 s, again and again" pause_leader
 fire "TenureLeaseGaps TenureMemberCommunicationSlow" "SIGSTOP of both followers for 1.3 s, again and again" pause_followers
 fire "TenureExcessiveDatabaseGrowth TenureDatabaseQuotaLowSpace TenureHighNumberOfFailedProposals TenureDiskFull TenureMemberBehind" \

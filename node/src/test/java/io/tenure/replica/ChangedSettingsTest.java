@@ -80,6 +80,7 @@ final class ChangedSettingsTest {
             Map.entry("placement.byLatency", List.of("false", "true")),
             Map.entry("members[].region", List.of("eu", "us")),
             Map.entry("members[].priority", List.of("0", "100")),
+            Map.entry("members[].readLease", List.of("false", "true")),
             Map.entry("dump.values", List.of("false", "true")),
             Map.entry("dump.enabled", List.of("false", "true")),
             Map.entry("dump.dumpLinesPerSecond", List.of("0", "2000")),

@@ -26,6 +26,11 @@ final class ScriptedCluster {
             join(world.scenario().nodes + i, List.of());
         }
         settle();
+        // A script may ask for a promotion only once, so the leader must have heard that the learners have caught up.
+        await(
+                "the leader has heard from the learners",
+                () -> committed().learners().stream()
+                        .allMatch(id -> node(0).raft.healthOf(id).lagEntries() == 0));
     }
 
     SimNode node(int id) {
