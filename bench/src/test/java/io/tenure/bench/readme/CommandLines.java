@@ -91,18 +91,21 @@ final class CommandLines {
         return "";
     }
 
-    /** Of the program, and of its command if the first argument is one. */
+    /** Of the program, and of each command and subcommand that the first arguments name. */
     private String help(List<String> program, List<String> arguments) throws IOException, InterruptedException {
-        String help = helpOf(program);
-        String first = arguments.get(0);
-        if (Pattern.compile("(?m)^  " + Pattern.quote(first) + "(\\s|$)")
-                .matcher(help)
-                .find()) {
-            List<String> command = new ArrayList<>(program);
-            command.add(first);
-            help += helpOf(command);
+        List<String> command = new ArrayList<>(program);
+        String latest = helpOf(program);
+        StringBuilder help = new StringBuilder(latest);
+        for (String argument : arguments) {
+            Pattern listed = Pattern.compile("(?m)^  " + Pattern.quote(argument) + "(\\s|$)");
+            if (argument.startsWith("-") || !listed.matcher(latest).find()) {
+                break;
+            }
+            command.add(argument);
+            latest = helpOf(List.copyOf(command));
+            help.append(latest);
         }
-        return help;
+        return help.toString();
     }
 
     /** Scripts tell their options at their beginning; some would build first. */

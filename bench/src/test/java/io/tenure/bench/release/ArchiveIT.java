@@ -61,7 +61,9 @@ final class ArchiveIT {
                         "docs/getting-started.md",
                         sdk + ".jar"))
                 .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
-        assertThat(home.resolve("systemd/tenure@.service")).content().contains(" /opt/tenure/bin/tenure --conf ");
+        assertThat(home.resolve("systemd/tenure@.service"))
+                .content()
+                .contains(" /opt/tenure/bin/tenure $TENURE_ARGUMENTS --conf ");
     }
 
     @Test
