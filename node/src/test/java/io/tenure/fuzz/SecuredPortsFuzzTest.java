@@ -9,15 +9,20 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import io.tenure.client.security.Rights;
 import io.tenure.client.security.Token;
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.server.SecuredCluster;
+import io.tenure.storage.entry.Format;
 import io.tenure.transport.Await;
 import io.tenure.transport.LoggedLines;
 import io.tenure.transport.RawConnection;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -27,6 +32,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -50,29 +56,49 @@ final class SecuredPortsFuzzTest {
     /** A port, the bytes that authenticate on it, and the requests that follow them. */
     private record Port(int number, ByteString login, ByteString requests) {}
 
+    private interface Fuzzing {
+        void run() throws IOException;
+    }
+
+    /** It has one node, because a node of a larger cluster opens connections of its own for Redis and HTTP requests. */
     @Test
     void nothingChangesAndNothingLeaks(@TempDir Path folder) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(folder, 1)) {
+            try (TenureClient root = connectAsRoot(cluster)) {
+                root.users().add("reader", Rights.NONE.withRead(""), token);
+            }
+            checkUnharmed(cluster, 0, () -> fuzz(cluster, 0));
+        }
+    }
+
+    @Test
+    void theSameHoldsAfterTheHandshakeOfAMember(@TempDir Path folder) throws Exception {
+        try (SecuredCluster cluster = new SecuredCluster(folder, 3)) {
+            int leader = cluster.leader();
+            Hello ofMember = stopAFollower(cluster, leader);
+            checkUnharmed(cluster, leader, () -> fuzzAsMember(cluster, ofMember));
+        }
+    }
+
+    private void checkUnharmed(SecuredCluster cluster, int id, Fuzzing fuzzing) throws IOException {
         ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-        try (SecuredCluster cluster = new SecuredCluster(folder, 1);
-                LoggedLines log = new LoggedLines();
-                TenureClient root = TenureClient.connect(
-                        cluster.addresses(),
-                        Credentials.trusting(cluster.root().ca())
-                                .withCertificate(
-                                        cluster.root().certificate(),
-                                        cluster.root().key()))) {
-            root.users().add("reader", Rights.NONE.withRead(""), token);
-            root.set("k", "v");
-            Path entries = cluster.directory(0).resolve("logs.txt");
+        try (LoggedLines log = new LoggedLines()) {
+            // After a write, the running nodes are connected in both directions.
+            try (TenureClient root = connectAsRoot(cluster)) {
+                root.set("k", "v");
+            }
+            Path entries = cluster.directory(id).resolve("logs.txt");
             byte[] before = Files.readAllBytes(entries);
             long filesBefore = openFiles();
 
-            fuzz(cluster);
+            fuzzing.run();
 
             Await.until("all connections are closed", () -> openFiles() <= filesBefore);
             System.gc(); // The next buffer that is allocated reports those that were lost.
-            assertThat(root.get("k")).contains("v");
+            try (TenureClient root = connectAsRoot(cluster)) {
+                assertThat(root.get("k")).contains("v");
+            }
             assertThat(entries).hasBinaryContent(before);
             assertThat(log.lines())
                     .anyMatch(line -> line.contains("TLS with"))
@@ -85,33 +111,88 @@ final class SecuredPortsFuzzTest {
         }
     }
 
-    private void fuzz(SecuredCluster cluster) throws IOException {
+    private static TenureClient connectAsRoot(SecuredCluster cluster) {
+        return TenureClient.connect(
+                cluster.addresses(),
+                Credentials.trusting(cluster.root().ca())
+                        .withCertificate(
+                                cluster.root().certificate(), cluster.root().key()));
+    }
+
+    private void fuzz(SecuredCluster cluster, int id) throws IOException {
         SSLContext anonymous = SecuredCluster.sslContext(cluster.certificates().anonymous());
         SSLContext monitor = SecuredCluster.sslContext(cluster.certificates().monitor());
         SSLContext node = SecuredCluster.sslContext(cluster.nodeFiles());
         byte[] clientHello = clientHello(anonymous);
         for (int round = 0; round < ROUNDS; round++) {
-            for (Port port : ports(cluster)) {
+            for (Port port : ports(cluster, id)) {
                 byte[] whole = port.login().concat(port.requests()).toByteArray();
-                send(connect(port), Spoiler.bytes(whole, choices));
-                send(connect(port), Spoiler.bytes(clientHello, choices));
-                send(connect(port), FramedBytes.join(clientHello, spoiltRecord()));
-                send(secure(anonymous, connect(port)), Spoiler.bytes(whole, choices));
+                send(connect(port.number()), Spoiler.bytes(whole, choices));
+                send(connect(port.number()), Spoiler.bytes(clientHello, choices));
+                send(connect(port.number()), FramedBytes.join(clientHello, spoiltRecord()));
+                send(secure(anonymous, connect(port.number())), Spoiler.bytes(whole, choices));
                 send(
-                        secure(anonymous, connect(port)),
+                        secure(anonymous, connect(port.number())),
                         FramedBytes.join(
                                 port.login().toByteArray(),
                                 Spoiler.bytes(port.requests().toByteArray(), choices)));
-                SSLContext certified = port.number() == cluster.peerPort(0) ? node : monitor;
-                send(secure(certified, connect(port)), Spoiler.bytes(whole, choices));
-                Socket underTls = connect(port);
+                SSLContext certified = port.number() == cluster.peerPort(id) ? node : monitor;
+                send(secure(certified, connect(port.number())), Spoiler.bytes(whole, choices));
+                Socket underTls = connect(port.number());
                 secure(certified, underTls).getOutputStream().write(port.login().toByteArray());
                 send(underTls, spoiltRecord());
             }
         }
     }
 
-    private List<Port> ports(SecuredCluster cluster) {
+    /** Returns the handshake with which the stopped node would connect to the leader. */
+    private static Hello stopAFollower(SecuredCluster cluster, int leader) throws IOException {
+        int follower = cluster.follower();
+        HelloReply identity;
+        try (BlockingLink link =
+                new BlockingLink(Duration.ofMillis(MILLIS_MAX), SecuredCluster.dialer(cluster.root(), ""))) {
+            identity = link.connect(new HostPort("127.0.0.1", cluster.clientPort(follower)));
+        }
+        cluster.stop(follower);
+        return RawConnection.clientHello()
+                .setRole(ConnectionRole.PEER)
+                .setClusterId(identity.getClusterId())
+                .setNodeId(follower)
+                .setIncarnation(identity.getIncarnation())
+                .setBootCount(identity.getBootCount())
+                .setBootId(identity.getBootId())
+                .setTargetNodeId(leader)
+                .setFormatRead(Format.LATEST)
+                .setFormatAllowed(Format.LATEST)
+                .build();
+    }
+
+    /** Only the node certificate gets past the handshake of the peer port. A malformed frame or record then ends the connection. */
+    private void fuzzAsMember(SecuredCluster cluster, Hello hello) throws IOException {
+        int leader = hello.getTargetNodeId();
+        long term = cluster.status(leader).getTerm();
+        HarmlessPeerFrames frames = new HarmlessPeerFrames(choices, hello.getNodeId(), leader, term);
+        SSLContext node = SecuredCluster.sslContext(cluster.nodeFiles());
+        for (int round = 0; round < ROUNDS; round++) {
+            Socket member = secure(node, connect(cluster.peerPort(leader)));
+            shakeHands(member, hello);
+            send(member, FramedBytes.join(frames.ofOneConnection()));
+
+            Socket underTls = connect(cluster.peerPort(leader));
+            shakeHands(secure(node, underTls), hello);
+            send(underTls, spoiltRecord());
+        }
+        assertThat(cluster.status(leader).getTerm()).isEqualTo(term);
+    }
+
+    private static void shakeHands(Socket socket, Hello hello) throws IOException {
+        socket.getOutputStream().write(FramedBytes.of(hello));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        HelloReply reply = HelloReply.parseFrom(in.readNBytes(in.readInt()));
+        assertThat(reply.getAccepted()).as(reply.getReason()).isTrue();
+    }
+
+    private List<Port> ports(SecuredCluster cluster, int id) {
         ByteString key = ByteString.copyFromUtf8("k");
         ByteString frames = ByteString.copyFrom(FramedBytes.join(
                 FramedBytes.of(ClientRequest.newBuilder()
@@ -137,12 +218,12 @@ final class SecuredPortsFuzzTest {
                 "*2\r\n$3\r\nGET\r\n$1\r\nk\r\nMULTI\r\nSET k w\r\nEXEC\r\nRESET\r\nDEL k\r\nFLUSHDB\r\n");
         String headers = " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret() + "\r\n";
         return List.of(
-                new Port(cluster.peerPort(0), ByteString.copyFrom(FramedBytes.of(ofNoMember)), frames),
-                new Port(cluster.clientPort(0), ByteString.copyFrom(FramedBytes.of(hello.build())), frames),
-                new Port(cluster.redisPort(0), auth, commands),
-                new Port(cluster.clusterPort(0), auth, commands),
+                new Port(cluster.peerPort(id), ByteString.copyFrom(FramedBytes.of(ofNoMember)), frames),
+                new Port(cluster.clientPort(id), ByteString.copyFrom(FramedBytes.of(hello.build())), frames),
+                new Port(cluster.redisPort(id), auth, commands),
+                new Port(cluster.clusterPort(id), auth, commands),
                 new Port(
-                        cluster.httpPort(0),
+                        cluster.httpPort(id),
                         ByteString.copyFromUtf8("GET /keys/k" + headers + "\r\n"),
                         ByteString.copyFromUtf8("PUT /keys/k" + headers + "Content-Length: 1\r\n\r\nwDELETE /keys/k"
                                 + headers + "\r\n")));
@@ -167,8 +248,8 @@ final class SecuredPortsFuzzTest {
                 .array();
     }
 
-    private static Socket connect(Port port) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number());
+    private static Socket connect(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(MILLIS_MAX);
         socket.setTcpNoDelay(true);
         return socket;
