@@ -50,6 +50,9 @@ record Line(String name, Workload workload, ReadOptions reads, double opsPerSeco
             MANY_SETS,
             busy("GET", Workload.GET, Floor.TO_LEADER));
 
+    /** The reads that the holder of a read lease answers from its own memory. */
+    static final List<Line> LOCAL_READS = List.of(DEFAULT_GET, REDIS_GET, BOUNDED_GET);
+
     /** Tenure's lines in a run with read leases. */
     static final List<Line> WITH_READ_LEASES = List.of(SET, DEFAULT_GET, REDIS_GET, BOUNDED_GET, QUORUM_GET);
 

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Everything that is measured of one system, with its leader in one region. */
 final class SystemRun {
@@ -48,12 +50,13 @@ final class SystemRun {
         }
         progress.accept(name + ": warming up");
         for (Line line : system.holders().isEmpty() ? GeoPlan.WARMUP : GeoPlan.WARMUP_WITH_READ_LEASES) {
-            measure(line);
+            measure(measuredWith(line));
         }
         List<RegionFigures> figures = new ArrayList<>();
-        for (Line line : system.lines()) {
-            progress.accept(name + ": " + line.name());
-            figures.addAll(measureAtHome(line));
+        for (List<Line> lines :
+                system.lines().stream().map(this::measuredWith).distinct().toList()) {
+            progress.accept(name + ": " + names(lines));
+            figures.addAll(measureAtHome(lines));
         }
         List<Timeline> timelines = new ArrayList<>();
         for (Fault fault : plan.faults()) {
@@ -64,6 +67,15 @@ final class SystemRun {
         return new SystemResults(system.note(), home, figures, timelines, troubles, system.holders());
     }
 
+    /** The p99 of a local read mostly shows the machine's pauses. Reads whose p99 is compared must therefore share one window. */
+    private List<Line> measuredWith(Line line) {
+        return !system.holders().isEmpty() && Line.LOCAL_READS.contains(line) ? Line.LOCAL_READS : List.of(line);
+    }
+
+    private static String names(List<Line> lines) {
+        return lines.stream().map(Line::name).collect(Collectors.joining(", "));
+    }
+
     private void comeHome() throws IOException, InterruptedException {
         system.awaitWhole();
         system.lead(home);
@@ -71,15 +83,15 @@ final class SystemRun {
     }
 
     /** Figures of two leaders in one table would mean nothing: it is done again if the leader changes, and told. */
-    private List<RegionFigures> measureAtHome(Line line) throws IOException, InterruptedException {
+    private List<RegionFigures> measureAtHome(List<Line> lines) throws IOException, InterruptedException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-            List<RegionFigures> figures = plan.holders().isEmpty() ? measure(line) : measureWithReadLeases(line);
+            List<RegionFigures> figures = plan.holders().isEmpty() ? measure(lines) : measureWithReadLeases(lines);
             figures.forEach(SystemRun::checkAnySucceeded);
             String leader = system.leader();
             if (leader.equals(home)) {
                 return figures;
             }
-            String trouble = line.name() + ": the leader went from " + home + " to " + leader + " meanwhile; "
+            String trouble = names(lines) + ": the leader went from " + home + " to " + leader + " meanwhile; "
                     + (attempt < ATTEMPTS_MAX ? "measured again" : "left out");
             troubles.add(trouble);
             progress.accept(trouble);
@@ -98,56 +110,64 @@ final class SystemRun {
     }
 
     /** Reads at a holder are slower while their key is being written, so they are measured beside a trickle of writes. */
-    private List<RegionFigures> measureWithReadLeases(Line line) throws IOException, InterruptedException {
+    private List<RegionFigures> measureWithReadLeases(List<Line> lines) throws IOException, InterruptedException {
         // The load before may have cost a holder its lease.
         system.awaitWhole();
-        if (line.workload() != Workload.GET) {
-            return measure(line);
+        if (lines.get(0).workload() != Workload.GET) {
+            return measure(lines);
         }
         try (Target writer = system.connect(home, Line.SET)) {
             Load writes = new Load(GeoPlan.backgroundWrites(), List.of(writer), new Latencies(), operation -> {});
             writes.start();
             try {
-                return measure(line);
+                return measure(lines);
             } finally {
                 if (!writes.stop(PATIENCE) || writes.firstError() != null) {
-                    troubles.add(line.name() + ": a write in the background did not succeed: " + writes.firstError());
+                    troubles.add(names(lines) + ": a write in the background did not succeed: " + writes.firstError());
                 }
             }
         }
     }
 
-    private List<RegionFigures> measure(Line line) throws IOException, InterruptedException {
-        List<String> regions = wan.matrix().regions();
+    /** Runs all these loads in all regions at the same time. */
+    private List<RegionFigures> measure(List<Line> lines) throws IOException, InterruptedException {
         List<Target> targets = new ArrayList<>();
-        ExecutorService threads = Executors.newFixedThreadPool(regions.size());
+        ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            List<Future<RegionFigures>> running = new ArrayList<>();
-            for (String region : regions) {
-                targets.add(system.connect(region, line));
+            List<Callable<RegionFigures>> loads = new ArrayList<>();
+            for (Line line : lines) {
+                for (String region : wan.matrix().regions()) {
+                    Target target = system.connect(region, line);
+                    targets.add(target);
+                    loads.add(() -> measure(region, line, target));
+                }
             }
-            for (int i = 0; i < regions.size(); i++) {
-                String region = regions.get(i);
-                Target target = targets.get(i);
-                running.add(threads.submit(() -> measure(region, line, target)));
-            }
+            awaitNearestHolders(lines, targets);
+            List<Future<RegionFigures>> running = threads.invokeAll(loads);
             List<RegionFigures> figures = new ArrayList<>();
             for (Future<RegionFigures> each : running) {
                 figures.add(each.get());
             }
             return figures;
         } catch (ExecutionException e) {
-            throw new IllegalStateException(line.name() + ": " + e.getCause().getMessage(), e);
+            throw new IllegalStateException(names(lines) + ": " + e.getCause().getMessage(), e);
         } finally {
             threads.shutdownNow();
             targets.forEach(Target::close);
         }
     }
 
-    private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
-        if (line.equals(Line.DEFAULT_GET)) {
-            system.awaitNearestHolder(region, home, target);
+    /** {@code targets} has a client for each line and region, ordered by line. */
+    private void awaitNearestHolders(List<Line> lines, List<Target> targets) throws InterruptedException {
+        List<String> regions = wan.matrix().regions();
+        for (int i = 0; i < targets.size(); i++) {
+            if (lines.get(i / regions.size()).equals(Line.DEFAULT_GET)) {
+                system.awaitNearestHolder(regions.get(i % regions.size()), home, targets.get(i));
+            }
         }
+    }
+
+    private RegionFigures measure(String region, Line line, Target target) throws IOException, InterruptedException {
         LoadRun run = new LoadRun(GeoPlan.of(line), List.of(target));
         LoadReport report = run.run(plan.warmupSeconds(), plan.seconds());
         return RegionFigures.of(region, line, report, run.firstError());
