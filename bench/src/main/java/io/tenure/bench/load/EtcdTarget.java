@@ -145,6 +145,7 @@ public final class EtcdTarget implements Target {
 
     @Override
     public void close() {
-        http.close(CloseMode.IMMEDIATE);
+        // An immediate close races with the library's I/O thread, which then logs a stack trace.
+        http.close(CloseMode.GRACEFUL);
     }
 }
