@@ -111,6 +111,8 @@
     <shade.skip>false</shade.skip>
     <!-- Tests that `mvn test` leaves to `mvn verify`; none with -Dslow.group=, so that -Dtest finds them, too. -->
     <slow.group>slow</slow.group>
+    <!-- End-to-end tests that `mvn verify` leaves out; none with -Dlong.group=. -->
+    <long.group>long</long.group>
     <lint.fail>true</lint.fail>
     <!-- Generated code is not ours to lint. -->
     <errorprone.flags>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.flags>
@@ -491,8 +493,8 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>-XX:+UseParallelGC ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
-            <!-- One computes while the other waits for a timer or a process. -->
-            <forkCount>2</forkCount>
+            <!-- Some compute while the others wait for a timer or a process. -->
+            <forkCount>3</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>

@@ -121,6 +121,7 @@
               <includes>
                 <include>**/*IT.java</include>
               </includes>
+              <excludedGroups>${long.group}</excludedGroups>
               <!-- These tests spend half of their time waiting for timers and processes. -->
               <forkCount>3</forkCount>
               <!-- The longest tests are in the package deploy. If one of them came last, it would run alone. -->

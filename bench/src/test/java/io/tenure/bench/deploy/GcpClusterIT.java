@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,16 +84,28 @@ final class GcpClusterIT {
                 .doesNotContain("UNREACHABLE", "warning", "PRIVATE KEY");
         machinesAreAsTheyShouldBe();
         eachMachineHasOnlyItsOwnKey();
-        renewCertificatesAndAddAUser();
         assertThat(run(lines.get(3))).contains("LEADER").doesNotContain("UNREACHABLE");
         assertThat(hosts.good("ssh -F tenure-gcp/ssh_config tenure-1 'echo in $TENURE_PREFIX'", environment))
                 .endsWith("in " + hosts.all().get(1).root() + "\n");
-        replaceALostMachineAndUpgrade();
         assertThat(run("deploy/gcp/cluster.sh stop")).contains("node 0 stopped", "node 2 stopped");
         assertThat(hosts.clientPorts()).noneMatch(LoopbackHost::isTaken);
         assertThat(run("echo yes | " + lines.get(4))).contains("  disks      tenure-2-data");
         assertThat(scratch.resolve("things")).isEmptyFile();
         assertThat(scratch.resolve("tenure-gcp")).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void certificatesAreRenewedAndMachinesReplacedAndUpgraded() throws Exception {
+        run("deploy/gcp/cluster.sh make");
+        run("deploy/gcp/cluster.sh deploy --secure --jvm '-Xmx128m -XX:TieredStopAtLevel=1'");
+
+        renewCertificatesAndAddAUser();
+        replaceALostMachineAndUpgrade();
+
+        assertThat(run("deploy/gcp/cluster.sh stop")).contains("node 0 stopped", "node 2 stopped", "node 3 stopped");
+        run("echo yes | deploy/gcp/cluster.sh delete");
+        assertThat(scratch.resolve("things")).isEmptyFile();
     }
 
     private void replaceALostMachineAndUpgrade() throws Exception {

@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ final class RunGeoIT {
     }
 
     @Test
+    @Tag("long")
     void hostsOfAnInventoryAreMeasuredAndLeftAsTheyWere() throws Exception {
         startHosts();
         hosts.writeInventory();
@@ -126,6 +128,7 @@ final class RunGeoIT {
     }
 
     @Test
+    @Tag("long")
     void machinesAreMadeAndDeletedWhereThatIsAskedFor() throws Exception {
         startHosts();
         GcpClusterIT.provideMachines(hosts);

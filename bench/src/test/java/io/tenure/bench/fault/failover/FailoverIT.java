@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,22 +25,17 @@ final class FailoverIT {
 
     @Test
     void leadersThatGoAwayAreReplaced() throws Exception {
-        Map<Scenario, Failover.Result> results = play(
-                false,
-                Map.of(
-                        Scenario.CRASH,
-                        1,
-                        Scenario.SILENT,
-                        1,
-                        Scenario.STOP,
-                        1,
-                        Scenario.TRANSFER,
-                        2,
-                        Scenario.ROLLING,
-                        1));
+        Map<Scenario, Failover.Result> results = play(false, Map.of(Scenario.CRASH, 1, Scenario.SILENT, 1));
         assertThat(results.get(Scenario.SILENT).stubbornReads())
                 .as("of the leader that was suspended")
                 .isPositive();
+    }
+
+    /** {@code MigrationIT} has a shorter run of restarts and transfers under load. */
+    @Test
+    @Tag("long")
+    void leadersThatStopOrTransferLeadershipCauseNoError() throws Exception {
+        play(false, Map.of(Scenario.STOP, 1, Scenario.TRANSFER, 2, Scenario.ROLLING, 1));
     }
 
     @Test
