@@ -23,6 +23,9 @@ public interface NodeProcess extends AutoCloseable {
      */
     Throwable awaitStop() throws InterruptedException;
 
+    /** Begins a transfer of leadership to any follower if this node leads, and returns at once. It may fail silently. Any thread. */
+    void transferLeadership();
+
     /** Stops it in good order. Any thread. */
     @Override
     void close();

@@ -6,6 +6,7 @@ import io.tenure.api.http.ReplicaBridge;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsException;
 import io.tenure.config.SettingsSecurity;
+import io.tenure.raft.Input;
 import io.tenure.server.metrics.NodeMetrics;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
@@ -249,6 +250,13 @@ public final class TenureNode implements NodeProcess {
     /** The port for clients, which is closed while files are repaired. */
     public int clientPort() {
         return host.clientPort();
+    }
+
+    @Override
+    public void transferLeadership() {
+        host.serving()
+                .ifPresent(open ->
+                        open.replica().offer(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenure.server.cli;
 import io.tenure.config.NewNodeSettings;
 import io.tenure.config.Settings;
 import io.tenure.protocol.HostPort;
+import io.tenure.server.join.AddressWatch;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import java.util.List;
@@ -81,23 +82,33 @@ final class JoinCommand implements Callable<Integer> {
         Main.logFrom(file.provisional().logLevel());
         Joiner joiner = new Joiner(new FileDisk(), file, new Joiner.Options(addresses, replaces, isAuto));
         Settings settings = joiner.register();
-        main.run(settings, conf, () -> promoteInBackground(joiner, settings));
+        main.run(settings, conf, started -> {
+            if (joiner.becomesVoter()) {
+                inBackground("tenure-join", () -> joiner.promote(settings));
+            }
+            if (isAuto) {
+                inBackground("tenure-address-watch", () -> new AddressWatch(settings).run(started));
+            }
+        });
         return CommandLine.ExitCode.OK;
     }
 
-    private static void promoteInBackground(Joiner joiner, Settings settings) {
+    @FunctionalInterface
+    private interface Task {
+        void run() throws InterruptedException;
+    }
+
+    private static void inBackground(String name, Task task) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        joiner.promote(settings);
+                        task.run();
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 },
-                "tenure-join");
+                name);
         thread.setDaemon(true);
-        if (joiner.becomesVoter()) {
-            thread.start();
-        }
+        thread.start();
     }
 }

@@ -24,6 +24,7 @@ import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -165,7 +166,7 @@ final class Main implements Callable<Integer> {
         if (check) {
             return check(settings, conf);
         }
-        run(settings, conf, () -> {});
+        run(settings, conf, node -> {});
         return CommandLine.ExitCode.OK;
     }
 
@@ -186,14 +187,15 @@ final class Main implements Callable<Integer> {
     }
 
     /** Runs a node until it is stopped. {@code file} is the name of its settings file. */
-    void run(Settings settings, String file, Runnable onStarted) throws InterruptedException, RanException {
+    void run(Settings settings, String file, Consumer<NodeProcess> onStarted)
+            throws InterruptedException, RanException {
         logFrom(settings.logLevel());
         LOG.info("tenure {} is starting with {}, {}", TenureVersion.current(), file, settings.timingSummary());
         JitWarmup warmup = JitWarmup.begin(settings.toParameters());
         NodeProcess node = start(settings);
         warmup.onStarted();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "tenure-stop"));
-        onStarted.run();
+        onStarted.accept(node);
         Throwable failure = node.awaitStop();
         if (failure != null) {
             throw new RanException(failure);

@@ -9,6 +9,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.tls.Dialer;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -87,7 +88,10 @@ final class LeaderCalls implements AutoCloseable {
             return reply;
         } catch (IOException e) {
             close();
-            problems.put(address, String.valueOf(e.getMessage()));
+            // The JDK words a failed lookup differently when it comes from its cache, and each new text is logged.
+            problems.put(
+                    address,
+                    e instanceof UnknownHostException ? "the name does not resolve" : String.valueOf(e.getMessage()));
             return null;
         }
     }

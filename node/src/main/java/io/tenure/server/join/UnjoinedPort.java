@@ -6,16 +6,21 @@ import io.tenure.protocol.HostPort;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeSecurity;
 import io.tenure.stage.Clock;
+import io.tenure.transport.ClientMemory;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.RefusingPort;
 import java.net.BindException;
 
 /**
  * The client port of a node that has not joined yet. It refuses each handshake, and says whether the node has never found a cluster.
- * With {@code --auto}, the first node founds a cluster only if all others say so.
+ * With {@code --auto}, the first node founds a cluster only if all others say so. It also keeps an {@link UnjoinedHttp} open.
  */
 final class UnjoinedPort implements AutoCloseable {
+    /** For HTTP requests, which can only be refused. */
+    private static final long CLIENT_BYTES_MAX = 16 << 20;
+
     private final Network network;
+    private final UnjoinedHttp http;
     private final RefusingPort listener;
     private final String clusterId;
     private volatile boolean hasFoundCluster;
@@ -25,8 +30,13 @@ final class UnjoinedPort implements AutoCloseable {
         this.clusterId = settings.clusterId();
         this.hasFoundCluster = hasFoundCluster;
         Clock clock = System::nanoTime;
-        network = Network.open(task -> new Thread(task, "tenure-unjoined"), clock, Runnable::run)
+        network = Network.open(
+                        task -> new Thread(task, "tenure-unjoined"),
+                        clock,
+                        Runnable::run,
+                        new ClientMemory(CLIENT_BYTES_MAX, clock))
                 .with(security.tls());
+        http = new UnjoinedHttp(settings, network);
         try {
             listen(settings, settings.peerBind(), "peers").close();
             if (!settings.redis().optional()) {
@@ -39,13 +49,10 @@ final class UnjoinedPort implements AutoCloseable {
                         .ifPresent(address -> listen(settings, address, "Redis Cluster clients")
                                 .close());
             }
-            if (!settings.http().optional()) {
-                settings.http()
-                        .bind()
-                        .ifPresent(address -> listen(settings, address, "HTTP").close());
-            }
+            settings.http().bind().ifPresent(address -> openHttp(settings, address));
             listener = listen(settings, settings.clientBind(), "clients");
         } catch (RuntimeException e) {
+            http.close();
             network.close();
             throw e;
         }
@@ -54,6 +61,15 @@ final class UnjoinedPort implements AutoCloseable {
     /** Other nodes compare the reason of a refusal with this text, so it must stay the same in all releases. */
     static String neverJoined(String clusterId) {
         return "this node has no data, and is waiting to join cluster \"" + clusterId + '"';
+    }
+
+    private static String joining(String clusterId) {
+        return "this node is joining cluster \"" + clusterId + '"';
+    }
+
+    /** Whether a connection that failed with this message was refused by such a port. */
+    static boolean isRefusal(String message, String clusterId) {
+        return message.endsWith(neverJoined(clusterId)) || message.endsWith(joining(clusterId));
     }
 
     /** From now on, the node may have been registered. */
@@ -65,21 +81,37 @@ final class UnjoinedPort implements AutoCloseable {
         try {
             return new RefusingPort(network, address, who, this::reason);
         } catch (BindException e) {
-            SettingsException refined =
-                    AbsentAddressException.refine(settings.notBound(address, e.getMessage()), address);
-            // The address may be from the command line, so the message names no line of the settings.
-            throw new JoinException(
-                    e.getMessage() + ". This node has not joined", refined instanceof AbsentAddressException);
+            throw notBound(settings, address, e);
         }
     }
 
+    private void openHttp(Settings settings, HostPort address) {
+        try {
+            http.open(address);
+        } catch (BindException e) {
+            // The node warns about an optional port when it starts.
+            if (!settings.http().optional()) {
+                throw notBound(settings, address, e);
+            }
+        }
+    }
+
+    private static JoinException notBound(Settings settings, HostPort address, BindException cause) {
+        SettingsException refined =
+                AbsentAddressException.refine(settings.notBound(address, cause.getMessage()), address);
+        // The address may be from the command line, so the message names no line of the settings.
+        return new JoinException(
+                cause.getMessage() + ". This node has not joined", refined instanceof AbsentAddressException);
+    }
+
     private String reason() {
-        return hasFoundCluster ? "this node is joining cluster \"" + clusterId + '"' : neverJoined(clusterId);
+        return hasFoundCluster ? joining(clusterId) : neverJoined(clusterId);
     }
 
     @Override
     public void close() {
         listener.close();
+        http.close();
         network.close();
     }
 }

@@ -266,6 +266,11 @@ final class MainTest {
             }
 
             @Override
+            public void transferLeadership() {
+                throw new AssertionError("nothing was started");
+            }
+
+            @Override
             public void close() {
                 // nothing was started
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
+import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import io.tenure.client.security.Credentials;
 import io.tenure.config.NewNodeSettings;
@@ -24,6 +25,9 @@ import io.tenure.storage.format.MetadataFiles;
 import io.tenure.transport.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -118,6 +122,67 @@ final class JoinerTest {
                 assertThat(calls.allHaveNeverJoined())
                         .as("it may have been registered")
                         .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aWaitingNodeIsLiveButNotReady() throws Exception {
+        int httpPort = ports.get(2 * MACHINES - 1);
+        moreSettings = "http: {port: " + httpPort + "}\n";
+        Joiner joiner =
+                new Joiner(new FileDisk(), settings(1, "test"), new Joiner.Options(clients(2), List.of(), true));
+        Future<Settings> registered = threads.submit(joiner::register);
+        try (LeaderCalls calls = new LeaderCalls("test", List.of(clients(2).get(1)), Dialer.PLAINTEXT)) {
+            ClusterWithPorts.await(
+                    "the node to wait",
+                    () -> calls.call(MembersRequest.getDefaultInstance()).isEmpty() && calls.allHaveNeverJoined());
+        }
+        assertThat(httpStatus(httpPort, "/livez")).isEqualTo(200);
+        assertThat(httpStatus(httpPort, "/readyz")).isEqualTo(503);
+        assertThat(httpStatus(httpPort, "/keys/a")).isEqualTo(503);
+        assertThat(httpStatus(httpPort, "/metrics")).isEqualTo(200);
+
+        moreSettings = "";
+        found();
+        running.put(1, TenureNode.start(registered.get()));
+        ClusterWithPorts.await("the node to be ready", () -> httpStatus(httpPort, "/readyz") == 200);
+    }
+
+    /** The old process listens at another address than its own, as it does once its name resolves to a new machine. */
+    @Test
+    void aLeaderWhoseAddressIsTakenTransfersLeadership() throws Exception {
+        startAutomatically(0, 1, 2);
+        Member leader = leader();
+        int machine = clients(3).indexOf(HostPort.parse(leader.clientAddress()));
+        assertThat(new AddressWatch(settings(machine, "test").as(leader.id())).isTaken(Dialer.PLAINTEXT))
+                .isFalse();
+        Settings moved = settings(3, "test").as(leader.id());
+        assertThat(new AddressWatch(moved).isTaken(Dialer.PLAINTEXT))
+                .as("nothing listens")
+                .isFalse();
+
+        try (UnjoinedPort replacement = new UnjoinedPort(moved, new NodeSecurity(moved), false)) {
+            Future<?> watch = threads.submit(() -> {
+                new AddressWatch(moved).run(running.get(machine));
+                return null;
+            });
+            ClusterWithPorts.await("another leader", () -> leader().id() != leader.id());
+            watch.cancel(true);
+            replacement.onClusterFound();
+            assertThat(new AddressWatch(moved).isTaken(Dialer.PLAINTEXT)).isTrue();
+        }
+    }
+
+    /** The name is too long for a DNS query, so none is sent. The second lookup fails from the JDK's cache. */
+    @Test
+    void theReasonForWaitingStaysTheSameWhileANameDoesNotResolve() {
+        HostPort unknown = new HostPort("x".repeat(64) + ".invalid", 7200);
+        try (LeaderCalls calls = new LeaderCalls("test", List.of(unknown), Dialer.PLAINTEXT)) {
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(calls.call(MembersRequest.getDefaultInstance())).isEmpty();
+                assertThat(calls.problems()).isEqualTo(unknown + ": the name does not resolve");
+                assertThat(calls.allHaveNeverJoined()).isFalse();
             }
         }
     }
@@ -273,9 +338,23 @@ final class JoinerTest {
         }
     }
 
+    private static int httpStatus(int port, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private Member leader() {
+        return client.members().stream().filter(Member::isLeader).findAny().orElseThrow();
+    }
+
     private List<Integer> voters() {
         return client.members().stream()
-                .filter(member -> member.role() == io.tenure.client.members.Member.Role.VOTER)
+                .filter(member -> member.role() == Member.Role.VOTER)
                 .map(member -> member.id())
                 .toList();
     }
