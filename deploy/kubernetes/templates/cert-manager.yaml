@@ -1,0 +1,22 @@
+{{- if eq .Values.tls.mode "cert-manager" }}
+{{- range $role := list "node" "root" "monitor" }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  {{- include "tenure.metadata" (list $ (print "-" $role) "certs") | nindent 2 }}
+spec:
+  secretName: {{ include "tenure.secret" (list $ $role) | quote }}
+  issuerRef: {{ toJson $.Values.tls.issuerRef }}
+  commonName: {{ $role }}
+  uris: ["urn:tenure:{{ include "tenure.realm" $ }}:{{ $role }}"]
+  # A node cannot read the default encoding, PKCS#1.
+  privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
+  {{- if eq $role "node" }}
+  usages: [digital signature, server auth, client auth]
+  dnsNames: {{ printf "*.%s,%s" (include "tenure.domain" $) (include "tenure.extraNames" $) | splitList "," | toJson }}
+  {{- else }}
+  usages: [digital signature, client auth]
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,41 @@
+{{- /* Refuses what values.schema.json cannot express, or cannot explain. This file renders nothing. */ -}}
+{{- $name := include "tenure.name" . }}
+
+{{- range list "nodeId" "clusterId" "members" "bindAddress" "dataDir" "redis.port" "redis.clusterPort" "redis.bindAddress" "http.port" "http.bindAddress" "security.ca" "security.certificate" "security.key" "security.realm" }}
+  {{- $path := splitList "." . }}
+  {{- $parent := eq (len $path) 1 | ternary $.Values.settings (get $.Values.settings (first $path) | default dict) }}
+  {{- if not (kindIs "map" $parent) }}
+    {{- fail (printf "settings.%s must be a map. To turn TLS off, set tls.mode to none" (first $path)) }}
+  {{- else if hasKey $parent (last $path) }}
+    {{- fail (printf "remove settings.%s, because the chart sets it from its other values" .) }}
+  {{- end }}
+{{- end }}
+{{- if and .Values.settings.security (eq .Values.tls.mode "none") }}
+  {{- fail "settings.security has no effect while tls.mode is none" }}
+{{- end }}
+{{- if ne (values .Values.ports | toStrings | uniq | len) (len .Values.ports) }}
+  {{- fail "the values in ports must all differ" }}
+{{- end }}
+{{- if ne (eq .Values.tls.mode "cert-manager") (hasKey .Values.tls.issuerRef "name") }}
+  {{- fail "set both tls.mode=cert-manager and tls.issuerRef.name, or neither" }}
+{{- end }}
+{{- if and .Values.backup.enabled (not .Values.backup.claim) }}
+  {{- fail "backup.enabled needs backup.claim, the name of an existing PersistentVolumeClaim for the backups" }}
+{{- end }}
+
+{{- if .Values.restore.file }}
+  {{- if not (and .Values.restore.claim .Values.clusterId) }}
+    {{- fail "restore.file needs restore.claim, which has the backup, and a clusterId that differs from that of the backup" }}
+  {{- else if .Release.IsUpgrade }}
+    {{- fail "restore.file works only with helm install. To start the pods after a restore, upgrade with --set restore.file=" }}
+  {{- end }}
+{{- end }}
+
+{{- /* Claims outlive a release. A member whose claim gets no pod would be missing from the majority. */}}
+{{- $unused := printf "data-%s-%d" $name (empty .Values.restore.file | ternary (int .Values.replicas) 1) }}
+{{- if and .Release.IsInstall (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $unused) }}
+  {{- if .Values.restore.file }}
+    {{- fail (printf "the claim %s has data of an earlier cluster. Delete that cluster's claims, or restore under another release name" $unused) }}
+  {{- end }}
+  {{- fail (printf "the claim %s is left from an earlier release with more replicas. Raise replicas, or delete the claim if its member was removed" $unused) }}
+{{- end }}

@@ -1,0 +1,32 @@
+{{- define "tenure.settings" -}}
+{{- $ports := .Values.ports -}}
+{{- $own := dict
+  "clusterId" (include "tenure.clusterId" .)
+  "dataDir" "/var/lib/tenure"
+  "bindAddress" "0.0.0.0"
+  "redis" (dict "port" $ports.redis "clusterPort" $ports.redisCluster "bindAddress" "0.0.0.0")
+  "http" (dict "port" $ports.http "bindAddress" "0.0.0.0")
+  "security" (eq .Values.tls.mode "none" | ternary "none" (dict
+    "ca" "/etc/tenure/ca/ca.crt"
+    "certificate" "/etc/tenure/node/tls.crt"
+    "key" "/etc/tenure/node/tls.key"
+    "realm" (include "tenure.realm" .))) -}}
+{{- mergeOverwrite (deepCopy .Values.settings) $own | toYaml -}}
+{{- end -}}
+
+{{- $addresses := list }}
+{{- range until (int .Values.replicas) }}
+  {{- $addresses = append $addresses (printf "%s-%d.%s:%d" (include "tenure.name" $) . (include "tenure.domain" $) (int $.Values.ports.client)) }}
+{{- end -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "tenure.metadata" (list . "" "node") | nindent 2 }}
+data:
+  # The list is here and not in the pod template, so that a change of replicas restarts no pod.
+  cluster: {{ join "," $addresses | quote }}
+  # The check before the next upgrade reads these two.
+  replicas: {{ .Values.replicas | quote }}
+  fixedValues: {{ include "tenure.fixedValues" . | quote }}
+  node.yaml: |
+    {{- include "tenure.settings" . | nindent 4 }}

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# The quick checks of the chart, which CI runs: helm lint and the rendering of its main variants, its refusal of bad values, and a node's
+# check of the rendered settings. It needs a built node.jar. Without helm in the PATH, it installs one with micromamba.
+set -euo pipefail
+chart="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+work="$(mktemp -d)"
+trap 'rm -rf "$work"' EXIT
+export KUBECONFIG="$work/no-cluster"
+
+fail() {
+  echo "lint.sh: $*" >&2
+  exit 1
+}
+
+if ! command -v helm > /dev/null; then
+  command -v micromamba > /dev/null || fail "install helm, or micromamba to have it installed"
+  micromamba create -q -y -p "$work/helm" -c conda-forge kubernetes-helm
+  PATH="$work/helm/bin:$PATH"
+fi
+
+render() { helm template db "$chart" --namespace apps "$@"; }
+
+# The chart must render exactly these kinds besides those that it always has, and each of the texts.
+variant() { # VALUES KINDS TEXT...
+  local kinds text
+  helm lint --strict --quiet "$chart" --set "$1"
+  render --set "$1" > "$work/rendered"
+  kinds="$(sed -n 's/^kind: //p' "$work/rendered" | grep -vxE 'ConfigMap|Service|StatefulSet|PodDisruptionBudget' | LC_ALL=C sort | xargs)"
+  [ "$kinds" = "$2" ] || fail "$1 renders '$kinds' instead of '$2'"
+  for text in "${@:3}"; do
+    grep -qF -- "$text" "$work/rendered" || fail "$1 does not render: $text"
+  done
+}
+
+refused() { # VALUES TEXT
+  if render --set "$1" > "$work/rendered" 2>&1; then fail "$1 is accepted"; fi
+  grep -qF -- "$2" "$work/rendered" || fail "the refusal of $1 does not mention $2: $(cat "$work/rendered")"
+}
+
+version="$(java -jar "$chart/../../node/target/node.jar" --version)"
+variant replicas=3 "Job Job Role RoleBinding ServiceAccount" "tenure:${version#tenure }\"" "verbs: [create]" "realm: db-tenure.apps"
+variant tls.mode=none,replicas=1,serviceMonitor.enabled=true "Job ServiceMonitor" "security: none" \
+  'cluster: "db-tenure-0.db-tenure-pods.apps.svc:7200"'
+variant tls.mode=cert-manager,tls.issuerRef.name=ca,antiAffinity=required,serviceMonitor.enabled=true \
+  "Certificate Certificate Certificate Job ServiceMonitor" '["*.db-tenure-pods.apps.svc",' urn:tenure:db-tenure.apps:monitor \
+  requiredDuringScheduling "scheme: https"
+variant 'tls.mode=secrets,tls.secrets.node=own,tls.caConfigMap=cas,backup.enabled=true,backup.claim=b,image.pullSecrets={r},nodeSelector.a=b' \
+  "CronJob Job" 'secretName: "own"' 'name: "cas"' 'name: "r"' "a: b"
+variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.withoutUsers=true "Job Job PersistentVolumeClaim" \
+  "replicas: 0" --without-users
+
+refused replicas=0 replicas
+refused replica=5 replica
+refused tls.mode=off mode
+refused tls.mode=cert-manager tls.issuerRef.name
+refused ports.http=7200 "must all differ"
+refused settings.http.port=80 "remove settings.http.port"
+refused settings.security=none "set tls.mode to none"
+refused backup.enabled=true backup.claim
+refused restore.file=f,restore.claim=b clusterId
+
+render --set tls.mode=none,settings.limits.valueBytesMax=2000000 --show-only templates/settings.yaml \
+  | sed -n '/node.yaml: |/,$ s/^    //p' | sed "s|/var/lib/tenure|$work/data|" > "$work/node.yaml"
+java -jar "$chart/../../node/target/node.jar" join --check --conf "$work/node.yaml" --cluster a:7200 --peer a:7100 --client a:7200 > /dev/null
+echo "the Helm chart has passed its checks"
