@@ -18,6 +18,7 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
 import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.SlowWrite;
@@ -87,6 +88,7 @@ public final class ClientGateway implements Stage {
     private final ClientOrigins origins;
     private final GatewayMeter meter = new GatewayMeter();
     private final FlightRecorder recorder;
+    private final NodeReports reports;
     private final Consumer<CommitTimes> onTimes;
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
     private final ArrayDeque<Client> answered = new ArrayDeque<>();
@@ -149,6 +151,7 @@ public final class ClientGateway implements Stage {
         this.onTimes = tickets::setTimes;
         this.watches = new Watches(queues.history(), replica.store(), clock, this::isCurrent);
         this.recorder = new FlightRecorder();
+        this.reports = new NodeReports(replica.published(), meter, clock);
         this.origins = new ClientOrigins(id -> cluster.members().current().has(id));
     }
 
@@ -349,6 +352,11 @@ public final class ClientGateway implements Stage {
         return meter;
     }
 
+    /** The source of the reports in a status. */
+    public NodeReports reports() {
+        return reports;
+    }
+
     /** Where the time of slow writes went. */
     public FlightRecorder recorder() {
         return recorder;
@@ -518,7 +526,8 @@ public final class ClientGateway implements Stage {
             client.writes = 0;
         }
         List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(now()) : List.of();
-        respond(client, responses.nodeStatus(id, slowWrites, gate.isMonitor()));
+        NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
+        respond(client, responses.nodeStatus(id, slowWrites, report, gate.isMonitor()));
     }
 
     private void onOpenSession(Client client, long id) {
@@ -729,6 +738,7 @@ public final class ClientGateway implements Stage {
 
     private void releaseDone(int slot) {
         recorder.onAnswered(tickets.arrivedAtNanos(slot), tickets.times(slot), now());
+        reports.onWrite(now() - tickets.arrivedAtNanos(slot));
         tickets.release(slot);
     }
 

@@ -17,6 +17,7 @@ import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NamedNumber;
+import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
@@ -258,8 +259,8 @@ final class Responses {
         };
     }
 
-    /** Only a monitor gets the numbers and the placement. */
-    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, boolean isMonitor) {
+    /** Only a monitor gets the numbers and the placement. {@code report} is null unless it was requested. */
+    ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =
                 status.leased() ? Math.max(0, (status.leaseEndNanos() - clock.nanoTime()) / NANOS_PER_MILLI) : -1;
@@ -281,6 +282,9 @@ final class Responses {
                 .setNextNodeId(members.committed().nextId());
         if (status.timing() != null) {
             told.setTiming(timing(status.timing()));
+        }
+        if (report != null) {
+            told.setReport(report);
         }
         Placement placement = this.placement.get();
         if (placement != null && isMonitor) {

@@ -3,6 +3,8 @@ package io.tenure.model;
 import io.tenure.raft.Freshness;
 import io.tenure.raft.MemberView;
 import io.tenure.raft.lease.Lease;
+import java.util.Collections;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -25,6 +27,13 @@ public final class Published {
 
     /** The log has no {@code USER} line after this index. */
     public final AtomicLong lastUserIndex = new AtomicLong();
+
+    /** The leaders and leases that this replica has seen, or null until it has started. */
+    public final AtomicReference<LeadershipHistory> leadership = new AtomicReference<>();
+
+    /** The shortest recent round trip to each peer. */
+    public final AtomicReference<SortedMap<Integer, Long>> roundTripNanos =
+            new AtomicReference<>(Collections.emptySortedMap());
 
     public final PlacementState placement = new PlacementState();
 }

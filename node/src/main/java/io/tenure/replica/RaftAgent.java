@@ -27,6 +27,7 @@ import io.tenure.raft.lease.Lease;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.MemberPublisher;
 import io.tenure.replica.placement.LeaderPlacement;
+import io.tenure.replica.timeline.LeadershipRecorder;
 import io.tenure.replica.users.UserLines;
 import io.tenure.stage.Clock;
 import io.tenure.stage.Stage;
@@ -66,6 +67,7 @@ final class RaftAgent implements Stage {
     private final Members members;
     private final LeaderPlacement placement;
     private final RaftMeter meter;
+    private final LeadershipRecorder leadership;
     private final UserLines userLines;
 
     /** What a peer has sent that is nothing for the core. */
@@ -123,6 +125,7 @@ final class RaftAgent implements Stage {
                 rules.self(),
                 placement.roundTrips(),
                 new CommitTimer(clock, queues.clients().commitTimes()::offer));
+        leadership = new LeadershipRecorder(raft, self, clock.nanoTime(), published.leadership::set);
         notedIndex = raft.log().lastIndex();
         appliedIndex = Math.max(0, store.appliedIndex());
         raft.step(clock.nanoTime(), applied());
@@ -261,12 +264,14 @@ final class RaftAgent implements Stage {
             snapshots.onWanted(request.lowestIndex());
         } else {
             placement.receive(now, aside.from, aside.message);
+            published.roundTripNanos.set(placement.ownRoundTripNanos());
         }
     }
 
     private void step(Input input) {
         raft.step(now, input);
         meter.onStep(input);
+        leadership.onStep(now, input);
         noteInstalled();
         noteLogChanges();
         if (input instanceof Input.SnapshotWritten written) {
@@ -362,6 +367,7 @@ final class RaftAgent implements Stage {
         }
         handOverReplies();
         output.diskTasks().forEach(this::handOverDiskTask);
+        leadership.endTurn(now, publishedLease, published.readLease.get(), output.events());
     }
 
     private void log(Event event) {

@@ -186,6 +186,7 @@ public final class Replica {
         metrics.put("expiringKeys", store.deadlines()::size);
         metrics.put("format", store::format);
         metrics.put("heldBytes", store::heldBytes);
+        metrics.put("keys", store::size);
         metrics.put("scrubPasses", storage.scrub::passes);
         long version = TenureVersion.toNumber(TenureVersion.current());
         metrics.put(TenureVersion.NUMBER_NAME, () -> version);
@@ -207,6 +208,11 @@ public final class Replica {
 
     public ClientGateway gateway() {
         return gateway;
+    }
+
+    /** Records the traffic since the last call, and returns the nanoseconds until the next one. Call it on the gateway's thread. */
+    public long sampleTraffic() {
+        return gateway.reports().sampleTraffic();
     }
 
     public RaftMeter raftMeter() {

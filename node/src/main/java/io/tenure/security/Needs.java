@@ -41,7 +41,12 @@ public interface Needs {
             case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
             case TRANSACTION -> of(request.getTransaction());
             case OPEN_SESSION -> of(Privilege.IDENTITY);
-            case STATUS -> of(request.getStatus().getSlowWrites() ? Privilege.MONITOR : Privilege.IDENTITY);
+            case STATUS ->
+                of(
+                        request.getStatus().getSlowWrites()
+                                        || request.getStatus().hasReport()
+                                ? Privilege.MONITOR
+                                : Privilege.IDENTITY);
             case MEMBERS -> of(isChange(request.getMembers()) ? Privilege.MEMBERS : Privilege.MONITOR);
             case TRANSFER, BACKUP -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,7 +117,17 @@ final class ReplicaHost implements AutoCloseable {
                         forwarder,
                         replica.raftMeter()::isRejoining,
                         replica.store()::switchIndex));
+        sampleTrafficIn(0);
         logStart(replica.identity(), replica.store());
+    }
+
+    /** Samples on the network thread once a second, until the replica is closed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The task throws nothing.
+    private void sampleTrafficIn(long delayNanos) {
+        ScheduledExecutorService loop = network.loop();
+        if (open != null) {
+            loop.schedule(() -> sampleTrafficIn(replica.sampleTraffic()), delayNanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     private void startStages() {

@@ -30,6 +30,7 @@ public final class SecuredPorts implements AutoCloseable {
         NOTHING,
         IDENTITY,
         MONITOR,
+        ADMIN,
         READ,
         WRITE,
         READ_ALL,

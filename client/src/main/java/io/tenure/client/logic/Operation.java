@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class Operation {
     /** Of a read that any node may answer: positions of those that could not, since all were tried last. */
     private long triedNodes;
     /** Of a question for the status. */
-    boolean wantsSlowWrites;
+    StatusRequest status = StatusRequest.getDefaultInstance();
 
     /** Of a probe: what the node is told of the distances measured so far. Null for all others. */
     List<RoundTrip> roundTrips;

@@ -12,7 +12,6 @@ import io.tenure.protocol.proto.GetRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SetRequest;
-import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import java.util.List;
 
@@ -62,8 +61,7 @@ final class Outcomes {
             case WATCH -> request.setWatch(operation.ofSpan.getWatch());
             case OPEN_SESSION -> request.setOpenSession(OpenSessionRequest.getDefaultInstance());
             case STATUS ->
-                request.setStatus(StatusRequest.newBuilder()
-                        .setSlowWrites(operation.wantsSlowWrites)
+                request.setStatus(operation.status.toBuilder()
                         .addAllRoundTrips(operation.isProbe() ? operation.roundTrips : List.of()));
             case TRANSFER ->
                 request.setTransfer(
@@ -137,7 +135,13 @@ final class Outcomes {
     static Failed notTransferred(Operation operation, String reason) {
         return isUnknown(operation)
                 ? failed(operation, reason, "")
-                : new Failed(Failure.NOT_DONE, operation.lastNode, operation.lastTerm, "not done: " + reason, null);
+                : new Failed(
+                        Failure.NOT_DONE,
+                        operation.lastNode,
+                        operation.lastTerm,
+                        "not done: " + reason,
+                        null,
+                        Outcome.NOT_TRANSFERRED);
     }
 
     /** Refused before anything was sent. */

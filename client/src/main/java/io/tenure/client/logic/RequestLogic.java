@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
 import java.util.List;
@@ -157,9 +158,18 @@ public final class RequestLogic {
 
     /** The same, with its slowest writes if they are wanted. */
     public long status(long now, String address, boolean wantsSlowWrites, long deadlineNanos) {
+        return status(
+                now,
+                address,
+                StatusRequest.newBuilder().setSlowWrites(wantsSlowWrites).build(),
+                deadlineNanos);
+    }
+
+    /** The same, with any request. */
+    public long status(long now, String address, StatusRequest request, long deadlineNanos) {
         Node asked = delivery.known.at(address);
         Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
-        operation.wantsSlowWrites = wantsSlowWrites;
+        operation.status = request;
         if (asked == null) {
             String reason = "not done: the address is invalid, or the client knows too many addresses: " + address;
             delivery.complete(operation, Outcomes.refused(Failure.NOT_DONE, reason));

@@ -12,8 +12,10 @@ import io.tenure.protocol.Link;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ForwardedCaller;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.tls.Dialer;
 import io.tenure.security.Caller;
@@ -101,6 +103,11 @@ public final class Forwarder implements Stage {
                 logic, new Events(), network.channels(), ATTEMPT_MILLIS, network.resolver(), InetAddress::getAllByName);
     }
 
+    /** Any thread may call it. */
+    public ClusterView cluster() {
+        return cluster;
+    }
+
     /** Returns the way for one Redis or HTTP client to send requests. */
     public Proxy onBehalfOf(Caller caller) {
         return new Proxy(caller);
@@ -162,6 +169,11 @@ public final class Forwarder implements Stage {
 
         /** Asks one member once. It succeeds with {@link Result.Status}. */
         public CompletableFuture<Result> status(int member, int timeoutMillis) {
+            return status(member, StatusRequest.getDefaultInstance(), timeoutMillis);
+        }
+
+        /** The same, with any request. */
+        public CompletableFuture<Result> status(int member, StatusRequest request, int timeoutMillis) {
             HostPort address = cluster.clientAddresses().get(member);
             if (address == null) {
                 return refused(
@@ -169,10 +181,31 @@ public final class Forwarder implements Stage {
             }
             return submit(
                     "STATUS",
-                    Needs.of(Privilege.IDENTITY),
+                    Needs.of(ClientRequest.newBuilder().setStatus(request).build()),
                     0,
                     timeoutMillis,
-                    (now, deadline) -> logic.status(now, address.toString(), deadline));
+                    (now, deadline) -> logic.status(now, address.toString(), request, deadline));
+        }
+
+        /** Asks the leader for the health of the members. It succeeds with {@link Result.Members}. */
+        public CompletableFuture<Result> members(int timeoutMillis) {
+            MembersRequest list = MembersRequest.newBuilder().setBasedOn(-1).build();
+            return submit(
+                    "MEMBERS",
+                    Needs.of(Privilege.MONITOR),
+                    0,
+                    timeoutMillis,
+                    (now, deadline) -> logic.members(now, list, 0, deadline));
+        }
+
+        /** Transfers leadership to a node, or with -1 to the best follower. It succeeds with {@link Result.Transferred}. */
+        public CompletableFuture<Result> transfer(int target, int timeoutMillis) {
+            return submit(
+                    "TRANSFER",
+                    Needs.of(Privilege.ADMIN),
+                    0,
+                    timeoutMillis,
+                    (now, deadline) -> logic.transfer(now, target, deadline));
         }
 
         private CompletableFuture<Result> submit(

@@ -43,6 +43,7 @@ final class EventStream {
     private final Health health;
     private final Client client;
     private final KeySpan span;
+    private final boolean hasValues;
 
     /** Completes with null when the head of the response has been written. */
     private final CompletableFuture<Response> opened = new CompletableFuture<>();
@@ -53,23 +54,25 @@ final class EventStream {
     /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
     private long pageBytes;
 
-    private EventStream(NodeView observed, Health health, Client client, KeySpan span) {
+    private EventStream(NodeView observed, Health health, Client client, KeySpan span, boolean hasValues) {
         this.observed = observed;
         this.health = health;
         this.client = client;
         this.span = span;
+        this.hasValues = hasValues;
         client.channel().closeFuture().addListener(closed -> logic = null);
     }
 
     /** Completes with null once the stream has begun; the connection belongs to the stream from then on. */
     static CompletableFuture<Response> open(NodeView observed, Health health, Request request, Client client) {
-        request.allow("key", "prefix", "start", "end", "after", "list");
+        request.allow("key", "prefix", "start", "end", "after", "list", "keysOnly");
         KeySpan span = request.span();
         Optional<Long> index = firstIndex(request);
+        boolean hasValues = !request.flag("keysOnly");
         if (request.method().equals(HttpMethod.HEAD)) {
             return CompletableFuture.completedFuture(response(ByteString.EMPTY));
         }
-        EventStream stream = new EventStream(observed, health, client, span);
+        EventStream stream = new EventStream(observed, health, client, span, hasValues);
         index.ifPresentOrElse(stream::beginAfter, stream::ask);
         return stream.opened;
     }
@@ -201,11 +204,11 @@ final class EventStream {
         send(event("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", data), 0);
     }
 
-    private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
+    private void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
         json.writeArrayFieldStart("changes");
         for (KeyState change : changes) {
             json.writeStartObject();
-            Json.writeKey(json, change.getKey(), change.getVersion(), true);
+            Json.writeKey(json, change.getKey(), change.getVersion(), hasValues);
             if (!change.getVersion().hasValue()) {
                 json.writeBooleanField("deleted", true);
             }

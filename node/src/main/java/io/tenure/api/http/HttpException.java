@@ -73,9 +73,11 @@ final class HttpException extends RuntimeException {
             case INVALID -> HttpResponseStatus.BAD_REQUEST;
             case UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
             case NOT_DONE ->
-                failed.refusal() == Outcome.DISK_FULL
-                        ? HttpResponseStatus.INSUFFICIENT_STORAGE
-                        : HttpResponseStatus.SERVICE_UNAVAILABLE;
+                switch (failed.refusal()) {
+                    case DISK_FULL -> HttpResponseStatus.INSUFFICIENT_STORAGE;
+                    case NOT_TRANSFERRED -> HttpResponseStatus.CONFLICT;
+                    default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+                };
         };
         throw of(status, failed.reason());
     }

@@ -17,15 +17,12 @@ import io.tenure.protocol.proto.ScanRequest;
 import io.tenure.protocol.proto.StepKind;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Serves {@code /keys}: reads, writes, deletes and scans. All are linearizable, on any node. */
 final class Keys {
@@ -35,7 +32,11 @@ final class Keys {
     private static final long LIMIT_DEFAULT = 250;
 
     /** A hundred years. */
-    private static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
+    static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(36_525);
+
+    /** A value can be anything, so no browser may run it as a page, or embed it in a page of another site. */
+    private static final Map<String, String> RAW_HEADERS = Map.of(
+            "content-security-policy", "default-src 'none'; sandbox", "cross-origin-resource-policy", "same-origin");
 
     private Keys() {}
 
@@ -61,7 +62,8 @@ final class Keys {
         }
         return tagged(
                 isRaw
-                        ? new Response(HttpResponseStatus.OK, "application/octet-stream", version.getValue(), Map.of())
+                        ? new Response(
+                                HttpResponseStatus.OK, "application/octet-stream", version.getValue(), RAW_HEADERS)
                         : Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, true)),
                 revision);
     }
@@ -111,7 +113,7 @@ final class Keys {
         });
     }
 
-    private static CompletableFuture<Response> transact(
+    static CompletableFuture<Response> transact(
             ReplicaBridge node,
             List<List<KeyCondition>> alternatives,
             KeyStep step,
@@ -143,7 +145,7 @@ final class Keys {
         return tagged(Response.json(HttpResponseStatus.OK, json -> Json.writeKey(json, key, version, false)), revision);
     }
 
-    private static Response absent(ByteString key) {
+    static Response absent(ByteString key) {
         return Response.json(HttpResponseStatus.NOT_FOUND, json -> {
             json.writeStringField("error", "no such key");
             Json.writeBytes(json, "key", key);
@@ -206,13 +208,8 @@ final class Keys {
 
     /** The address of the next page. */
     private static String next(Request request, boolean isReverse, ByteString last) {
-        Map<String, String> parameters = new TreeMap<>();
-        request.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
-        parameters.put(
+        return request.targetWith(
                 isReverse ? "end" : "start",
                 (isReverse ? last : Spans.behind(last)).toString(StandardCharsets.ISO_8859_1));
-        return parameters.entrySet().stream()
-                .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.ISO_8859_1))
-                .collect(Collectors.joining("&", "/keys?", ""));
     }
 }

@@ -86,7 +86,7 @@ final class NodeCalls {
         });
     }
 
-    /** Runs a write of so many bytes, once. If the key of a failed condition does not fit, the result comes without it. */
+    /** Runs a write of so many bytes, once. If the values in its result do not fit, the result comes without them. */
     CompletableFuture<Result> write(
             ReplicaBridge node, long bytes, Function<Forwarder.Proxy, CompletableFuture<Result>> write) {
         long allBytes = CALL_BYTES + bytes;
@@ -110,7 +110,8 @@ final class NodeCalls {
 
     /** Runs on the network thread. The outcome of a write is never dropped. */
     private Arrival admitOutcome(Result result) {
-        if (!(result instanceof Result.Judged evaluated) || !evaluated.reply().hasFailedKey()) {
+        if (!(result instanceof Result.Judged evaluated)
+                || (!evaluated.reply().hasFailedKey() && bytesOf(result) <= Quotas.SMALL_BYTES_MAX)) {
             return new Arrival(result, 0, null);
         }
         long bytes = bytesOf(result);
@@ -118,15 +119,16 @@ final class NodeCalls {
         if (reservation != null) {
             return new Arrival(result, bytes, reservation);
         }
-        Result withoutKey = new Result.Judged(
+        Result withoutValues = new Result.Judged(
                 evaluated.node(),
                 evaluated.term(),
                 evaluated.index(),
                 evaluated.reply().toBuilder()
                         .clearFailedKey()
+                        .clearSteps()
                         .setForgotten(true)
                         .build());
-        return new Arrival(withoutKey, 0, null);
+        return new Arrival(withoutValues, 0, null);
     }
 
     /** Roughly the memory that a result uses. */
@@ -135,7 +137,8 @@ final class NodeCalls {
         if (result instanceof Result.FoundMany found) {
             bytes += found.versions().get(0).getValue().size();
         } else if (result instanceof Result.Judged evaluated) {
-            bytes += evaluated.reply().getSerializedSize();
+            bytes += evaluated.reply().getSerializedSize()
+                    + (long) KEY_BYTES * evaluated.reply().getStepsCount();
         } else if (result instanceof Result.Spanned spanned) {
             ClientReply reply = spanned.reply();
             long keys = (long) reply.getScan().getKeysCount() + reply.getWatch().getChangesCount();

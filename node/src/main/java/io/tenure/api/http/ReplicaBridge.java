@@ -5,7 +5,9 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.forward.CatchUp;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.forward.GatewayLink;
+import io.tenure.api.overview.MemberPoller;
 import io.tenure.client.logic.Result;
+import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.ClientGateway;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -32,6 +34,10 @@ public final class ReplicaBridge {
     private final BooleanSupplier isRejoining;
     private final PlainWrites plainWrites;
     private final CatchUp catchUp;
+
+    /** Null until it is needed. Confined to the HTTP thread. */
+    private MemberPoller poller;
+
     private final SharedCall<ClientReply> status =
             new SharedCall<>(() -> askHere(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance())));
     private final SharedCall<ClientReply> linearizableRead = new SharedCall<>(() -> askHere(ClientRequest.newBuilder()
@@ -67,6 +73,19 @@ public final class ReplicaBridge {
         ScheduledFuture<?> limit =
                 own.schedule(() -> isCurrent.complete(false), Keys.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         return isCurrent.whenCompleteAsync((found, thrown) -> limit.cancel(false), own);
+    }
+
+    ClusterView cluster() {
+        return forwarder.cluster();
+    }
+
+    /** All callers share it, so it asks the members with the node's own identity. */
+    MemberPoller poller(Network http) {
+        if (poller == null) {
+            Caller self = new Caller(Caller.Port.HTTP, "cluster overview", Identity.NODE);
+            poller = new MemberPoller(http, cluster(), request -> forward(self, request));
+        }
+        return poller;
     }
 
     PlainWrites plainWrites() {

@@ -9,11 +9,13 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,8 +36,16 @@ record Request(
         boolean isHttp10,
         boolean keepsAlive,
         ByteString body) {
-    private static final List<String> USED_HEADERS =
-            List.of("If-Match", "If-None-Match", "Content-Range", "Content-Encoding", "Last-Event-ID");
+    private static final List<String> USED_HEADERS = List.of(
+            "If-Match",
+            "If-None-Match",
+            "Content-Range",
+            "Content-Encoding",
+            "Last-Event-ID",
+            "Content-Type",
+            "Host",
+            "Origin",
+            "Sec-Fetch-Site");
     private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?i)https?://([^/?]*+)");
     private static final Pattern AUTHORITY =
             Pattern.compile("(\\[[0-9A-Za-z:.%_~-]++]|[0-9A-Za-z._~%!$&'()*+,;=-]*+)(?::[0-9]*+)?");
@@ -136,6 +146,37 @@ record Request(
 
     Optional<ByteString> parameter(String name) {
         return text(name).map(Request::bytes);
+    }
+
+    /** The parameter {@code key}, for the paths that need it. */
+    ByteString key() {
+        ByteString key = parameter("key")
+                .orElseThrow(
+                        () -> HttpException.badRequest("the parameter key is missing, as in " + path + "?key=name1"));
+        return checkedKey(key);
+    }
+
+    static ByteString checkedKey(ByteString key) {
+        String tooLong = Limits.tooLong("key", key.size(), Limits.KEY_BYTES_MAX);
+        if (tooLong != null) {
+            throw HttpException.badRequest(tooLong);
+        }
+        return key;
+    }
+
+    /** Whether the method is one that changes something. */
+    boolean isWrite() {
+        return method.equals(HttpMethod.PUT) || method.equals(HttpMethod.DELETE) || method.equals(HttpMethod.POST);
+    }
+
+    /** This request's path and query, with one parameter replaced. */
+    String targetWith(String name, String value) {
+        Map<String, String> all = new TreeMap<>();
+        parameters.forEach((each, values) -> all.put(each, values.get(0)));
+        all.put(name, value);
+        return all.entrySet().stream()
+                .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining("&", path + "?", ""));
     }
 
     boolean flag(String name) {

@@ -81,9 +81,11 @@ final class RequestReader {
         return isComplete;
     }
 
-    /** The request with as much of its body as has been read. Only a PUT keeps its body. */
+    /** The request with as much of its body as has been read. Only a PUT or POST keeps its body. */
     Request request() {
-        return request.withBody(request.method().equals(HttpMethod.PUT) ? body.toByteString() : ByteString.EMPTY);
+        boolean keepsBody =
+                request.method().equals(HttpMethod.PUT) || request.method().equals(HttpMethod.POST);
+        return request.withBody(keepsBody ? body.toByteString() : ByteString.EMPTY);
     }
 
     /** The values of the header Authorization. They are not part of {@link Request}, so that they cannot be printed with it. */

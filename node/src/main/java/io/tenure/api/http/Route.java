@@ -19,6 +19,18 @@ enum Route {
     LIST("/keys"),
     KEY("/keys/KEY"),
     WATCH("/watch"),
+    TTL("/ttl"),
+    HISTORY("/history"),
+    TRANSACTION("/txn"),
+    CLUSTER("/cluster"),
+    TRAFFIC("/cluster/traffic"),
+    TIMELINE("/cluster/timeline"),
+    REGIONS("/cluster/regions"),
+    SLOW_WRITES("/cluster/slow-writes"),
+    TRANSFER("/cluster/transfer"),
+    WHO_AM_I("/whoami"),
+    USERS("/users"),
+    OPEN_API("/openapi.json"),
     /** Any other path. */
     UNKNOWN("(unknown path)");
 
@@ -58,6 +70,14 @@ enum Route {
         return path;
     }
 
+    List<String> methods() {
+        return switch (this) {
+            case KEY, TTL -> List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
+            case TRANSACTION, TRANSFER -> List.of("POST", "OPTIONS");
+            default -> List.of("GET", "HEAD", "OPTIONS");
+        };
+    }
+
     /** Health checks need no identity, and never wait behind other requests. */
     boolean isHealthCheck() {
         return this == LIVE || this == READY || this == LEADER;
@@ -76,6 +96,15 @@ enum Route {
         return switch (this) {
             case INDEX, UNKNOWN, LIVE, READY, LEADER -> Needs.of(Privilege.IDENTITY);
             case METRICS, STATUS -> Needs.of(Privilege.MONITOR);
+            case WHO_AM_I, OPEN_API -> Needs.of(Privilege.IDENTITY);
+            // Its keys are in the body. The forwarder checks them.
+            case TRANSACTION -> Needs.of(Privilege.IDENTITY);
+            case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> Needs.of(Privilege.MONITOR);
+            case TRANSFER -> Needs.of(Privilege.ADMIN);
+            case USERS -> Needs.of(Privilege.USERS);
+            case HISTORY -> visitor -> visitor.reads(request.key());
+            case TTL ->
+                request.isWrite() ? visitor -> visitor.writes(request.key()) : visitor -> visitor.reads(request.key());
             case LIST, WATCH -> visitor -> visitor.readsRange(request.span());
             case KEY ->
                 request.method().equals(HttpMethod.PUT) || request.method().equals(HttpMethod.DELETE)

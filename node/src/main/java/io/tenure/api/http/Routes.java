@@ -3,14 +3,15 @@ package io.tenure.api.http;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.tenure.protocol.Limits;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.transport.Network;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,20 +20,23 @@ import java.util.concurrent.CompletableFuture;
 /** Maps each request path to its handler. */
 final class Routes {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-    private static final List<String> READ_METHODS = List.of("GET", "HEAD", "OPTIONS");
-    private static final List<String> KEY_METHODS = List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS");
     private static final Set<String> OTHER_KNOWN_METHODS = Set.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
 
     private final NodeView observed;
     private final Network network;
     private final boolean isOnLoopback;
     private final Health health;
+    private final Response openApi = loadOpenApi();
+
+    /** Lets one search of the log run at a time. */
+    private final Quota searches;
 
     Routes(NodeView observed, Network network, boolean isOnLoopback) {
         this.observed = observed;
         this.network = network;
         this.isOnLoopback = isOnLoopback;
         health = new Health(observed, network.loop());
+        searches = new Quota(network, 1);
     }
 
     /** The response to a request on a connection beyond the limit. */
@@ -54,19 +58,28 @@ final class Routes {
     CompletableFuture<Response> answer(Request request, Client client) {
         Route route = Route.of(request);
         boolean isOptions = request.method().equals(HttpMethod.OPTIONS);
-        if (route == Route.KEY || (isOptions && request.path().equals("*"))) {
-            allow(request, KEY_METHODS);
-            return isOptions ? options(KEY_METHODS) : serve(route, request, client);
+        if (isOptions && request.path().equals("*")) {
+            return options(Route.KEY.methods());
         }
         if (route == Route.UNKNOWN) {
             return serve(route, request, client);
         }
-        allow(request, READ_METHODS);
+        allow(request, route.methods());
         if (isOptions) {
-            // HAProxy checks by OPTIONS unless it is configured otherwise, so the status is that of a GET.
-            return route == Route.WATCH
-                    ? options(READ_METHODS)
-                    : serve(route, request, client).thenApply(response -> withAllow(response, READ_METHODS));
+            // HAProxy checks by OPTIONS unless it is configured otherwise, so for these paths the status is that of a
+            // GET.
+            return route.isMonitoring() || route == Route.INDEX || route == Route.LIST
+                    ? serve(route, request, client).thenApply(response -> withAllow(response, route.methods()))
+                    : options(route.methods());
+        }
+        if (request.isWrite()) {
+            CrossSite.checkWrite(
+                    request,
+                    client.calls().caller(),
+                    servingKeys(request, client.calls()).cluster());
+        }
+        if (request.isWrite() || route == Route.KEY) {
+            return serve(route, request, client);
         }
         Response instead = new Preconditions(request).insteadOfUntagged();
         if (instead != null && route == Route.WATCH) {
@@ -78,18 +91,35 @@ final class Routes {
     }
 
     private CompletableFuture<Response> serve(Route route, Request request, Client client) {
+        NodeCalls calls = client.calls();
         return switch (route) {
             case METRICS -> CompletableFuture.completedFuture(metrics());
             case LIVE -> health.live(request);
             case READY -> health.ready(request);
             case LEADER -> health.leader(request);
             case STATUS -> status();
-            case LIST -> Keys.scan(servingKeys(request, client.calls()), request, client.calls());
-            case KEY -> key(request, Route.keyOf(request), client.calls());
+            case LIST -> Keys.scan(servingKeys(request, calls), request, calls);
+            case KEY -> key(request, Route.keyOf(request), calls);
             case WATCH -> {
-                checkHost(request, client.calls());
+                checkHost(request, calls);
                 yield EventStream.open(observed, health, request, client);
             }
+            case TTL -> Ttls.serve(servingKeys(request, calls), request, calls);
+            case HISTORY -> HistorySearch.run(servingKeys(request, calls), request, client, searches, network.clock());
+            case TRANSACTION -> Transactions.run(servingKeys(request, calls), request, calls);
+            case CLUSTER -> cluster(request, calls).members();
+            case TRAFFIC -> cluster(request, calls).traffic();
+            case TIMELINE -> cluster(request, calls).timeline();
+            case REGIONS -> cluster(request, calls).regions();
+            case SLOW_WRITES -> cluster(request, calls).slowWrites();
+            case TRANSFER -> cluster(request, calls).transfer(calls);
+            case WHO_AM_I ->
+                CompletableFuture.completedFuture(
+                        UserRoutes.whoAmI(servingKeys(request, calls), request, calls.caller()));
+            case USERS ->
+                CompletableFuture.completedFuture(
+                        UserRoutes.list(servingKeys(request, calls), request, calls.caller()));
+            case OPEN_API -> CompletableFuture.completedFuture(openApi);
             case INDEX ->
                 CompletableFuture.completedFuture(
                         Response.text(HttpResponseStatus.OK, "Tenure: " + Route.PATHS + "\n"));
@@ -100,16 +130,25 @@ final class Routes {
 
     private CompletableFuture<Response> key(Request request, ByteString key, NodeCalls calls) {
         ReplicaBridge node = servingKeys(request, calls);
-        String tooLong = Limits.tooLong("key", key.size(), Limits.KEY_BYTES_MAX);
-        if (tooLong != null) {
-            throw HttpException.badRequest(tooLong);
-        }
+        Request.checkedKey(key);
         if (request.method().equals(HttpMethod.PUT)) {
             return Keys.put(node, request, key, calls);
         }
         return request.method().equals(HttpMethod.DELETE)
                 ? Keys.delete(node, request, key, calls)
                 : Keys.get(node, request, key, calls);
+    }
+
+    private ClusterRoutes cluster(Request request, NodeCalls calls) {
+        return new ClusterRoutes(servingKeys(request, calls), network, request);
+    }
+
+    private static Response loadOpenApi() {
+        try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
+            return new Response(HttpResponseStatus.OK, "application/json", ByteString.readFrom(in), Map.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static CompletableFuture<Response> options(List<String> methods) {
@@ -147,14 +186,12 @@ final class Routes {
      * Over TLS, the browser refuses the node's certificate for that name.
      */
     private void checkHost(Request request, NodeCalls calls) {
-        String host = request.host();
-        boolean isLocal = host.equalsIgnoreCase("localhost")
-                || NetUtil.isValidIpV4Address(host)
-                || NetUtil.isValidIpV6Address(host);
-        if (isOnLoopback && !isLocal && !calls.caller().identity().usesTls()) {
+        if (isOnLoopback
+                && !CrossSite.isLocalhostOrAddress(request.host())
+                && !calls.caller().identity().usesTls()) {
             throw HttpException.of(
                     HttpResponseStatus.FORBIDDEN,
-                    "on loopback, keys are served only if the header Host is localhost or an IP address");
+                    "on loopback, keys and the cluster are served only if the header Host is localhost or an IP address");
         }
     }
 

@@ -318,7 +318,10 @@ public final class Watches {
             end(poll)
                     .onChanges(
                             poll.afterIndex,
-                            WatchReply.newBuilder().setCompacted(true).build());
+                            WatchReply.newBuilder()
+                                    .setCompacted(true)
+                                    .setCompactedIndex(compactedIndex)
+                                    .build());
         } else {
             behind.add(poll);
         }

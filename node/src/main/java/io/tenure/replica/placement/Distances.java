@@ -1,21 +1,30 @@
 package io.tenure.replica.placement;
 
+import io.tenure.model.ClientGroup;
+import io.tenure.model.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The round-trip times between members, indexed by source and then by destination. */
-record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
-    static final long UNKNOWN = -1;
+public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
+    public static final long UNKNOWN = -1;
 
     /** Between two members, as the one or else the other has measured it. */
-    long between(int from, int to) {
+    public long between(int from, int to) {
         if (from == to) {
             return 0;
         }
         Long there = measured(from, to);
         Long back = there == null ? measured(to, from) : there;
         return back == null ? UNKNOWN : back;
+    }
+
+    /** The latency for a client next to a member, with this leader and these holders of read leases; null if a round trip is unknown. */
+    public Placement.Waits waitsNear(int member, List<Integer> voters, int leader, List<Integer> holders) {
+        return new WaitForecast(voters, holders, this, List.of(new ClientGroup(member, 1, 1, new TreeMap<>())))
+                .of(leader);
     }
 
     private Long measured(int from, int to) {

@@ -77,6 +77,11 @@ public final class LeaderPlacement {
         return roundTrips.durations();
     }
 
+    /** The shortest recent round trip to each peer, in a new map. */
+    public SortedMap<Integer, Long> ownRoundTripNanos() {
+        return roundTrips.own();
+    }
+
     /** Takes in what is about distances. */
     public void receive(long now, int from, PeerMessage message) {
         roundTrips.receive(now, from, message);

@@ -108,9 +108,13 @@ final class PeerRoundTrips {
     /** All that is known, from and to. */
     Distances distances() {
         SortedMap<Integer, SortedMap<Integer, Long>> all = new TreeMap<>(told);
+        all.put(self, own());
+        return new Distances(all);
+    }
+
+    SortedMap<Integer, Long> own() {
         SortedMap<Integer, Long> own = new TreeMap<>();
         samples.forEach((peer, newest) -> own.put(peer, Collections.min(newest)));
-        all.put(self, own);
-        return new Distances(all);
+        return own;
     }
 }

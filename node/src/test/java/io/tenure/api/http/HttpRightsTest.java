@@ -35,7 +35,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class HttpRightsTest {
     /** {@code headers} are complete lines. */
-    private record Use(Need need, String line, String headers) {
+    private record Use(Need need, String line, String headers, String json) {
+        Use(Need need, String line, String headers) {
+            this(need, line, headers, "");
+        }
+
+        static Use post(Need need, String path, String json) {
+            String headers = "Content-Type: application/json\r\nContent-Length: " + json.length() + "\r\n";
+            return new Use(need, "POST " + path, headers, json.replace('\'', '"'));
+        }
+
         Use(Need need, String line) {
             this(need, line, "");
         }
@@ -72,6 +81,27 @@ final class HttpRightsTest {
             case UNKNOWN ->
                 List.of(new Use(Need.IDENTITY, "GET /livez/../keys/app/k"), new Use(Need.IDENTITY, "OPTIONS *"));
             case METRICS, STATUS -> reads(Need.MONITOR, route.path());
+            case WHO_AM_I, OPEN_API -> reads(Need.IDENTITY, route.path());
+            case CLUSTER, TRAFFIC, TIMELINE, REGIONS, SLOW_WRITES -> reads(Need.MONITOR, route.path());
+            case USERS -> reads(Need.ADMIN, route.path());
+            case TRANSFER -> List.of(Use.post(Need.ADMIN, route.path(), "{'to':" + leader + "}"));
+            case HISTORY -> List.of(new Use(Need.READ, "GET /history?key=app/k&limit=1"));
+            case TTL ->
+                List.of(
+                        new Use(Need.READ, "GET /ttl?key=app/t"),
+                        new Use(Need.WRITE, "PUT /ttl?key=app/t&ttlMillis=99000"),
+                        new Use(Need.WRITE, "DELETE /ttl?key=app/t"));
+            case TRANSACTION ->
+                List.of(
+                        Use.post(Need.READ, "/txn", "{'steps':[{'op':'get','key':'app/t'}]}"),
+                        Use.post(
+                                Need.READ,
+                                "/txn",
+                                "{'conditions':[{'key':'app/t','exists':true}],'steps':[{'op':'delete','key':'free/k'}]}"),
+                        Use.post(
+                                Need.WRITE,
+                                "/txn",
+                                "{'steps':[{'op':'delete','key':'free/k'},{'op':'set','key':'app/t','value':'v'}]}"));
             case LIST ->
                 List.of(
                         new Use(Need.READ, "GET /keys?prefix=app/"),
@@ -132,7 +162,8 @@ final class HttpRightsTest {
                 String response = "";
                 while (left.hasNext() && !response.contains("connection: close")) {
                     Use use = left.next();
-                    response = ask(http, use.line(), secured.token(visitor), use.headers());
+                    response = http.send(head(use.line(), secured.token(visitor), use.headers()) + use.json())
+                            .readResponse(use.line().startsWith("HEAD"));
                     responses.put(use, response);
                 }
             }
@@ -147,6 +178,7 @@ final class HttpRightsTest {
                 Stream.of(Route.values()).flatMap(route -> uses(route).stream()).toList();
         for (int port : List.of(followerPort(), secured.cluster().httpPort(leader))) {
             secured.storeSecrets();
+            secured.root().set("app/t", "v");
             List<String> before = secured.contents();
             askAll(visitor, port, all.stream().filter(each -> !visitor.has(each.need())))
                     .forEach((use, response) -> {

@@ -1,0 +1,142 @@
+package io.tenure.api.overview;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.MemberHealth;
+import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.raft.Member;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes the cluster's health and its members. */
+final class ClusterJson {
+    private ClusterJson() {}
+
+    static void write(JsonGenerator json, Overview cluster) throws IOException {
+        json.writeStringField("cluster", cluster.clusterId);
+        json.writeNumberField("node", cluster.self);
+        json.writeNumberField("timeMillis", cluster.timeMillis);
+        writeProblems(json, new Problems(cluster));
+        Fields.number(json, "leader", cluster.leader);
+        json.writeNumberField(
+                "term",
+                cluster.statuses.values().stream()
+                        .mapToLong(NodeStatus::getTerm)
+                        .max()
+                        .orElse(0));
+        Fields.number(
+                json,
+                "leaseMillis",
+                Optional.ofNullable(cluster.leaderStatus())
+                        .filter(NodeStatus::hasTiming)
+                        .map(leader -> leader.getTiming().getLeaseMillis())
+                        .orElse(null));
+        json.writeArrayFieldStart("members");
+        for (Member member : cluster.members.members()) {
+            Optional<NodeStatus> status = Optional.ofNullable(cluster.statuses.get(member.id()));
+            json.writeStartObject();
+            writeSettings(json, member);
+            writeStatus(json, status);
+            writeLag(json, cluster, member.id(), status);
+            writeReport(json, status.filter(NodeStatus::hasReport).map(NodeStatus::getReport));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeProblems(JsonGenerator json, Problems problems) throws IOException {
+        json.writeStringField("health", problems.health());
+        json.writeStringField("summary", problems.summary());
+        json.writeArrayFieldStart("problems");
+        for (Problems.Problem problem : problems.all()) {
+            json.writeStartObject();
+            json.writeStringField("severity", problem.isCritical() ? "critical" : "warning");
+            json.writeStringField("code", problem.code());
+            Fields.number(json, "node", problem.node());
+            json.writeStringField("message", problem.message());
+            json.writeStringField("advice", problem.advice());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeSettings(JsonGenerator json, Member member) throws IOException {
+        json.writeNumberField("node", member.id());
+        Fields.text(json, "region", member.region());
+        json.writeNumberField("priority", member.priority());
+        json.writeStringField("clientAddress", member.clientAddress());
+        Fields.text(json, "peerAddress", member.peerAddress());
+        json.writeStringField("membership", member.role().name().toLowerCase(Locale.ROOT));
+        json.writeBooleanField("readLease", member.holdsReadLease());
+    }
+
+    private static void writeStatus(JsonGenerator json, Optional<NodeStatus> status) throws IOException {
+        Map<String, Long> numbers =
+                status.<Map<String, Long>>map(NamedNumbers::of).orElse(Map.of());
+        json.writeBooleanField("reachable", status.isPresent());
+        Fields.text(
+                json,
+                "role",
+                status.map(found -> found.getRole().toLowerCase(Locale.ROOT)).orElse(null));
+        Fields.number(json, "term", status.map(NodeStatus::getTerm).orElse(null));
+        Fields.text(json, "version", TenureVersion.reportedIn(numbers).orElse(null));
+        Fields.number(
+                json,
+                "leaseLeftMillis",
+                status.map(NodeStatus::getLeaseLeftMillis)
+                        .filter(left -> left >= 0)
+                        .orElse(null));
+        Fields.number(
+                json, "commitIndex", status.map(NodeStatus::getCommitIndex).orElse(null));
+        Fields.number(
+                json, "appliedIndex", status.map(NodeStatus::getAppliedIndex).orElse(null));
+        Fields.number(json, "keys", numbers.get("keys"));
+        Fields.number(json, "memoryBytes", numbers.get("dataBytes"));
+        Fields.number(json, "memoryBytesMax", numbers.get("dataBytesMax"));
+    }
+
+    /** A leader of an old version reports no lag, so it is then taken from the two statuses. */
+    private static void writeLag(JsonGenerator json, Overview cluster, int node, Optional<NodeStatus> status)
+            throws IOException {
+        Optional<MemberHealth> health = Optional.ofNullable(cluster.health.get(node));
+        NodeStatus leader = cluster.leaderStatus();
+        Fields.number(
+                json,
+                "lagEntries",
+                health.filter(found -> found.getLastHeardMillis() >= 0)
+                        .map(MemberHealth::getLagEntries)
+                        .or(() -> status.filter(found -> leader != null)
+                                .map(found -> Math.max(0, leader.getLastIndex() - found.getLastIndex())))
+                        .orElse(null));
+        Fields.number(
+                json,
+                "lastHeardMillis",
+                health.map(MemberHealth::getLastHeardMillis)
+                        .filter(millis -> millis >= 0)
+                        .orElse(null));
+    }
+
+    private static void writeReport(JsonGenerator json, Optional<NodeReport> report) throws IOException {
+        Optional<NodeReport> measured = report.filter(NodeReport::hasDiskFreeBytes);
+        Fields.number(
+                json, "uptimeMillis", report.map(NodeReport::getUptimeMillis).orElse(null));
+        Fields.number(
+                json,
+                "readLeaseLeftMillis",
+                report.map(NodeReport::getReadLeaseLeftMillis)
+                        .filter(left -> left > 0)
+                        .orElse(null));
+        Fields.number(
+                json,
+                "diskFreeBytes",
+                measured.map(NodeReport::getDiskFreeBytes).orElse(null));
+        Fields.number(
+                json,
+                "diskReservedBytes",
+                measured.map(NodeReport::getDiskReservedBytes).orElse(null));
+    }
+}

@@ -1,0 +1,143 @@
+package io.tenure.api.overview;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.client.logic.Result;
+import io.tenure.cluster.ClusterView;
+import io.tenure.protocol.proto.MemberHealth;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.ReportRequest;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.raft.Configuration;
+import io.tenure.transport.Network;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Asks all members for their status when someone wants to see the cluster. All callers share one poll and its result, so their number
+ * makes no difference to the members. It remembers the reports of members that have since stopped. Confined to the HTTP thread.
+ */
+public final class MemberPoller {
+    /** Sends a request with the node's own identity. The future may complete on any thread. */
+    @FunctionalInterface
+    public interface Sender {
+        CompletableFuture<Result> send(Function<Forwarder.Proxy, CompletableFuture<Result>> request);
+    }
+
+    /** Slightly less than a second, so that a caller who asks once a second always gets new data. */
+    private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+
+    private static final int TIMEOUT_MILLIS = 750;
+
+    /** Bounds the memory, at about 50 KiB for a run. It has room for the current run of each member. */
+    private static final int RUNS_MAX = Configuration.MEMBERS_MAX + 9;
+
+    private final Network http;
+    private final ClusterView cluster;
+    private final Sender sender;
+
+    /** The one that has been silent longest comes first. */
+    private final List<Run> runs = new ArrayList<>();
+
+    private CompletableFuture<Overview> last;
+    private long polledNanos;
+
+    public MemberPoller(Network http, ClusterView cluster, Sender sender) {
+        this.http = http;
+        this.cluster = cluster;
+        this.sender = sender;
+    }
+
+    /** Completes on the HTTP thread within two seconds, whichever members are down. The caller must check rights first. */
+    public CompletableFuture<Overview> overview() {
+        long now = http.clock().nanoTime();
+        if (last == null || (last.isDone() && now - polledNanos >= SHARED_NANOS)) {
+            polledNanos = now;
+            last = poll();
+        }
+        return last.copy();
+    }
+
+    /** Makes the next caller poll again, after this node has changed something. */
+    public void expire() {
+        polledNanos = http.clock().nanoTime() - SHARED_NANOS;
+    }
+
+    private CompletableFuture<Overview> poll() {
+        Configuration members = cluster.members().current();
+        Map<Integer, NodeStatus> statuses = new HashMap<>();
+        long timeMillis = System.currentTimeMillis();
+        runs.replaceAll(Run::silent);
+        return CompletableFuture.allOf(members.ids().stream()
+                        .map(node -> pollMember(node, statuses))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(all -> healthSeenByLeader(statuses))
+                .thenApply(health -> new Overview(
+                        cluster.clusterId(),
+                        cluster.nodeId(),
+                        timeMillis,
+                        members,
+                        statuses,
+                        health,
+                        List.copyOf(runs)));
+    }
+
+    private CompletableFuture<Void> pollMember(int node, Map<Integer, NodeStatus> statuses) {
+        Run known = runs.stream()
+                .filter(run -> run.node() == node)
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        StatusRequest request = StatusRequest.newBuilder()
+                .setSlowWrites(true)
+                .setReport(known == null ? ReportRequest.getDefaultInstance() : known.nextRequest())
+                .build();
+        long sentMillis = System.currentTimeMillis();
+        return ask(forwarder -> forwarder.status(node, request, TIMEOUT_MILLIS)).thenAccept(result -> {
+            // Another node may have taken over the address of a member.
+            if (result instanceof Result.Status found && found.status().getNodeId() == node) {
+                statuses.put(node, found.status());
+                if (found.status().hasReport()) {
+                    keep(known, Run.of(node, found.status().getReport(), sentMillis, System.currentTimeMillis()));
+                }
+            }
+        });
+    }
+
+    private void keep(Run known, Run latest) {
+        boolean continues = known != null && known.isSameAs(latest);
+        if (continues) {
+            runs.remove(known);
+        } else if (runs.size() == RUNS_MAX) {
+            runs.remove(0);
+        }
+        runs.add(continues ? latest.after(known) : latest);
+    }
+
+    private CompletableFuture<Map<Integer, MemberHealth>> healthSeenByLeader(Map<Integer, NodeStatus> statuses) {
+        if (statuses.values().stream().noneMatch(status -> Overview.leads(status) && status.hasReport())) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return ask(forwarder -> forwarder.members(TIMEOUT_MILLIS)).thenApply(result -> {
+            Map<Integer, MemberHealth> health = new HashMap<>();
+            if (result instanceof Result.Members found) {
+                found.reply().getMembers().getMembersList().stream()
+                        .filter(member -> member.hasHealth())
+                        .forEach(member -> health.put(member.getNodeId(), member.getHealth()));
+            }
+            return health;
+        });
+    }
+
+    /** The forwarder's timeout needs the network thread, so the result is null if that thread hangs. */
+    private CompletableFuture<Result> ask(Function<Forwarder.Proxy, CompletableFuture<Result>> request) {
+        CompletableFuture<Result> result = sender.send(request);
+        ScheduledFuture<?> limit =
+                http.loop().schedule(() -> result.complete(null), TIMEOUT_MILLIS + 200, TimeUnit.MILLISECONDS);
+        return result.whenCompleteAsync((found, thrown) -> limit.cancel(false), http.loop());
+    }
+}

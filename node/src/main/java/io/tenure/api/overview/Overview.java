@@ -1,0 +1,98 @@
+package io.tenure.api.overview;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.proto.MemberHealth;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.raft.Configuration;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** The state of all members at one moment. The methods write the fields that {@code openapi.json} describes. Immutable. */
+public final class Overview {
+    /** How far back the traffic reaches. */
+    public static final int TRAFFIC_SECONDS_MAX = Run.SAMPLES_MAX;
+
+    final String clusterId;
+    final int self;
+    final long timeMillis;
+    final Configuration members;
+
+    /** Of the members that have responded. */
+    final Map<Integer, NodeStatus> statuses;
+
+    /** Empty unless a leader has responded. */
+    final Map<Integer, MemberHealth> health;
+
+    final List<Run> runs;
+
+    /** Null if there is none. */
+    final Integer leader;
+
+    Overview(
+            String clusterId,
+            int self,
+            long timeMillis,
+            Configuration members,
+            Map<Integer, NodeStatus> statuses,
+            Map<Integer, MemberHealth> health,
+            List<Run> runs) {
+        this.clusterId = clusterId;
+        this.self = self;
+        this.timeMillis = timeMillis;
+        this.members = members;
+        this.statuses = Map.copyOf(statuses);
+        this.health = Map.copyOf(health);
+        this.runs = runs;
+        leader = findLeader(statuses);
+    }
+
+    /** The leader of the highest term that any member names, unless that node says that it no longer leads. */
+    private static Integer findLeader(Map<Integer, NodeStatus> statuses) {
+        return statuses.values().stream()
+                .filter(status -> status.getLeaderId() >= 0)
+                .max(Comparator.comparingLong(NodeStatus::getTerm))
+                .map(NodeStatus::getLeaderId)
+                .filter(named -> !statuses.containsKey(named) || leads(statuses.get(named)))
+                .orElse(null);
+    }
+
+    static boolean leads(NodeStatus status) {
+        return status.getRole().equals("LEADER");
+    }
+
+    /** Null unless the leader has responded. */
+    NodeStatus leaderStatus() {
+        return leader == null ? null : statuses.get(leader);
+    }
+
+    public List<Integer> voters() {
+        return members.voters();
+    }
+
+    public boolean hasLeader() {
+        return leader != null;
+    }
+
+    public void writeCluster(JsonGenerator json) throws IOException {
+        ClusterJson.write(json, this);
+    }
+
+    public void writeTraffic(JsonGenerator json, int seconds) throws IOException {
+        TrafficJson.write(json, this, seconds);
+    }
+
+    public void writeTimeline(JsonGenerator json) throws IOException {
+        new Timeline(this).write(json);
+    }
+
+    /** Adds a scenario for the voters in {@code otherLeader} and {@code otherHolders}, unless both are null. Null means "as now". */
+    public void writeRegions(JsonGenerator json, Integer otherLeader, List<Integer> otherHolders) throws IOException {
+        new RegionsJson(json, this).write(otherLeader, otherHolders);
+    }
+
+    public void writeSlowWrites(JsonGenerator json) throws IOException {
+        SlowWritesJson.write(json, this);
+    }
+}

@@ -1,0 +1,173 @@
+package io.tenure.api.overview;
+
+import io.tenure.protocol.NamedNumbers;
+import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.MemberHealth;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.raft.Member;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds what is wrong with a cluster, and what an operator should do about it. */
+final class Problems {
+    /**
+     * @param node null if the problem concerns the whole cluster
+     * @param brief a clause for the summary
+     */
+    record Problem(boolean isCritical, String code, Integer node, String brief, String message, String advice) {}
+
+    /** Under full load, a healthy follower is a few thousand entries behind. */
+    static final long LAG_ENTRIES_MAX = 50_000;
+
+    private final Overview cluster;
+    private final List<Problem> found = new ArrayList<>();
+
+    Problems(Overview cluster) {
+        this.cluster = cluster;
+        checkLeader();
+        cluster.members.members().forEach(this::checkMember);
+        checkVersions();
+        found.sort(Comparator.comparing(problem -> !problem.isCritical()));
+    }
+
+    /** Critical problems come first. */
+    List<Problem> all() {
+        return found;
+    }
+
+    String health() {
+        return found.isEmpty() ? "healthy" : found.get(0).isCritical() ? "unavailable" : "degraded";
+    }
+
+    String summary() {
+        if (found.isEmpty()) {
+            int count = cluster.members.members().size();
+            return "The cluster is healthy: node " + cluster.leader + " leads, and "
+                    + (count == 1 ? "it is the only member." : "all " + count + " members are up to date.");
+        }
+        Problem first = found.get(0);
+        if (first.isCritical()) {
+            return "The cluster cannot serve " + (cluster.hasLeader() ? "all" : "reads or") + " writes, because "
+                    + first.brief() + ".";
+        }
+        int more = found.size() - 1;
+        return "The cluster serves reads and writes, but " + first.brief()
+                + (more == 0
+                        ? "."
+                        : more == 1 ? ", and there is 1 more problem." : ", and there are " + more + " more problems.");
+    }
+
+    private void checkLeader() {
+        NodeStatus leader = cluster.leaderStatus();
+        if (!cluster.hasLeader() && !cluster.members.isQuorum(cluster.statuses::containsKey)) {
+            long reachable = cluster.voters().stream()
+                    .filter(cluster.statuses::containsKey)
+                    .count();
+            String brief = "only " + reachable + " of " + cluster.voters().size() + " voters "
+                    + (reachable == 1 ? "is" : "are") + " reachable";
+            found.add(
+                    new Problem(
+                            true,
+                            "no_majority",
+                            null,
+                            brief,
+                            "There is no leader: " + brief + " from node " + cluster.self
+                                    + ", which is not a majority.",
+                            "Start the members that are down, or repair the network. If the majority is lost for good, see docs/backup.md#recover-from-a-survivor."));
+        } else if (!cluster.hasLeader()) {
+            found.add(
+                    new Problem(
+                            true,
+                            "no_leader",
+                            null,
+                            "it has no leader",
+                            "A majority of the voters is running, but they have not elected a leader.",
+                            "An election normally takes less than a second. If this lasts, check the logs of the members and the network between their peer ports."));
+        } else if (leader != null
+                && leader.getLeaseLeftMillis() < 0
+                && leader.getTiming().getLeaseMillis() > 0) {
+            warn(
+                    "no_lease",
+                    cluster.leader,
+                    "has no lease",
+                    "Reads are slower or wait until a majority grants one.",
+                    "This is normal for a moment after a leader change. If it lasts, check the network between the members.");
+        }
+    }
+
+    private void checkMember(Member member) {
+        int node = member.id();
+        NodeStatus status = cluster.statuses.get(node);
+        MemberHealth health = cluster.health.get(node);
+        if (status == null) {
+            warn(
+                    "unreachable",
+                    node,
+                    "is unreachable",
+                    "It does not respond to node " + cluster.self + " at " + member.clientAddress() + ".",
+                    "Start the node, or check its log and the network. If it is gone for good, replace it as docs/members.md describes.");
+            return;
+        }
+        if (!status.getTrouble().isEmpty()) {
+            boolean isFull = status.getReport().getIsFull();
+            found.add(new Problem(
+                    isFull && Overview.leads(status),
+                    "node_trouble",
+                    node,
+                    "node " + node + (isFull ? " reports a lack of disk space or memory" : " reports a problem"),
+                    "Node " + node + " reports: " + status.getTrouble() + ".",
+                    isFull
+                            ? "Delete keys, or give the node more disk space or memory."
+                            : "See the log of node " + node + "."));
+        }
+        if (cluster.hasLeader()
+                && node != cluster.leader
+                && (status.getLeaderId() != cluster.leader || isUnheard(health))) {
+            warn(
+                    "disconnected",
+                    node,
+                    "has no contact with the leader",
+                    "It is running, but it does not follow node " + cluster.leader + ".",
+                    "Check its log, and the network between the peer ports of the two nodes.");
+        } else if (health != null && (health.getSnapshotTotalBytes() > 0 || health.getLagEntries() > LAG_ENTRIES_MAX)) {
+            warn(
+                    "lagging",
+                    node,
+                    "is behind the leader",
+                    "It lacks " + health.getLagEntries() + " log entries"
+                            + (health.getSnapshotTotalBytes() > 0 ? ", and is receiving a snapshot." : "."),
+                    "Wait for it to catch up. If the lag keeps growing, check its disk and network.");
+        }
+    }
+
+    private boolean isUnheard(MemberHealth health) {
+        NodeStatus leader = cluster.leaderStatus();
+        return health != null
+                && leader != null
+                && (health.getLastHeardMillis() < 0
+                        || health.getLastHeardMillis() > 2 * leader.getTiming().getElectionTimeoutMaxMillis());
+    }
+
+    private void checkVersions() {
+        List<String> versions = cluster.statuses.values().stream()
+                .map(status -> TenureVersion.reportedIn(NamedNumbers.of(status)).orElse("0.1"))
+                .distinct()
+                .sorted()
+                .toList();
+        if (versions.size() > 1) {
+            found.add(new Problem(
+                    false,
+                    "mixed_versions",
+                    null,
+                    "its members run different versions",
+                    "The members run the versions " + String.join(" and ", versions) + ".",
+                    "Finish the upgrade, one node at a time."));
+        }
+    }
+
+    private void warn(String code, int node, String state, String detail, String advice) {
+        found.add(new Problem(
+                false, code, node, "node " + node + " " + state, "Node " + node + " " + state + ". " + detail, advice));
+    }
+}

@@ -1,0 +1,157 @@
+package io.tenure.api.overview;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.model.Placement;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.Outlook;
+import io.tenure.protocol.proto.Waits;
+import io.tenure.raft.Member;
+import io.tenure.replica.placement.Distances;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Writes the round trips between members, and the latency that they cause with each leader and each read lease. */
+final class RegionsJson {
+    private final JsonGenerator json;
+    private final Overview cluster;
+    private final Distances distances;
+    private final List<Integer> holders;
+
+    RegionsJson(JsonGenerator json, Overview cluster) {
+        this.json = json;
+        this.cluster = cluster;
+        SortedMap<Integer, SortedMap<Integer, Long>> nanos = new TreeMap<>();
+        for (Run run : cluster.runs) {
+            SortedMap<Integer, Long> from = nanos.computeIfAbsent(run.node(), node -> new TreeMap<>());
+            run.report()
+                    .getRoundTripsList()
+                    .forEach(trip -> from.put(trip.getNodeId(), TimeUnit.MICROSECONDS.toNanos(trip.getMicros())));
+        }
+        distances = new Distances(nanos);
+        holders = cluster.members.idsOf(member -> member.votes() && member.holdsReadLease());
+    }
+
+    void write(Integer otherLeader, List<Integer> otherHolders) throws IOException {
+        json.writeNumberField("timeMillis", cluster.timeMillis);
+        writeMembers();
+        writeRoundTrips();
+        json.writeFieldName("current");
+        if (cluster.hasLeader()) {
+            writeScenario(cluster.leader, holders);
+        } else {
+            json.writeNull();
+        }
+        writeAlternatives();
+        if (otherLeader != null || otherHolders != null) {
+            json.writeFieldName("requested");
+            writeScenario(
+                    Objects.requireNonNullElse(otherLeader, cluster.leader),
+                    Objects.requireNonNullElse(otherHolders, holders));
+        }
+        writePlacement(cluster.leaderStatus());
+    }
+
+    private void writeMembers() throws IOException {
+        json.writeArrayFieldStart("members");
+        for (Member member : cluster.members.members()) {
+            json.writeStartObject();
+            json.writeNumberField("node", member.id());
+            Fields.text(json, "region", member.region());
+            json.writeBooleanField("voter", member.votes());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void writeRoundTrips() throws IOException {
+        json.writeArrayFieldStart("roundTrips");
+        for (int from : cluster.members.ids()) {
+            for (int to : cluster.members.idsOf(member -> member.id() != from)) {
+                long nanos = distances.between(from, to);
+                json.writeStartObject();
+                json.writeNumberField("from", from);
+                json.writeNumberField("to", to);
+                Fields.millis(json, "millis", nanos == Distances.UNKNOWN ? null : TimeUnit.NANOSECONDS.toMicros(nanos));
+                json.writeEndObject();
+            }
+        }
+        json.writeEndArray();
+    }
+
+    private void writeAlternatives() throws IOException {
+        List<Integer> others = cluster.voters().stream()
+                .filter(voter -> !voter.equals(cluster.leader))
+                .toList();
+        json.writeArrayFieldStart("otherLeaders");
+        for (int other : others) {
+            writeScenario(other, holders);
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("otherReadLeases");
+        for (int other : cluster.hasLeader() ? others : List.<Integer>of()) {
+            writeScenario(
+                    cluster.leader,
+                    cluster.voters().stream()
+                            .filter(voter -> holders.contains(voter) != (voter == other))
+                            .toList());
+        }
+        json.writeEndArray();
+    }
+
+    private void writeScenario(int leader, List<Integer> readLeases) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("leader", leader);
+        Fields.numbers(json, "readLeases", readLeases);
+        json.writeArrayFieldStart("costs");
+        for (Member member : cluster.members.members()) {
+            Placement.Waits waits = distances.waitsNear(member.id(), cluster.voters(), leader, readLeases);
+            json.writeStartObject();
+            json.writeNumberField("node", member.id());
+            Fields.text(json, "region", member.region());
+            Fields.millis(
+                    json, "readMillis", waits == null ? null : TimeUnit.NANOSECONDS.toMicros(waits.readMeanNanos()));
+            Fields.millis(
+                    json, "writeMillis", waits == null ? null : TimeUnit.NANOSECONDS.toMicros(waits.writeMeanNanos()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private void writePlacement(NodeStatus leader) throws IOException {
+        if (leader == null || !leader.hasPlacement()) {
+            json.writeNullField("placement");
+            return;
+        }
+        json.writeObjectFieldStart("placement");
+        json.writeNumberField("reads", leader.getPlacement().getReads());
+        json.writeNumberField("writes", leader.getPlacement().getWrites());
+        json.writeArrayFieldStart("candidates");
+        for (Outlook outlook : leader.getPlacement().getOutlooksList()) {
+            Optional<Waits> waits =
+                    Optional.of(outlook).filter(Outlook::hasWaits).map(Outlook::getWaits);
+            json.writeStartObject();
+            json.writeNumberField("node", outlook.getNodeId());
+            json.writeNumberField("rank", outlook.getRank());
+            json.writeBooleanField("fit", outlook.getFit());
+            Fields.millis(
+                    json, "readMeanMillis", waits.map(Waits::getReadMeanMicros).orElse(null));
+            Fields.millis(
+                    json, "readP99Millis", waits.map(Waits::getReadP99Micros).orElse(null));
+            Fields.millis(
+                    json,
+                    "writeMeanMillis",
+                    waits.map(Waits::getWriteMeanMicros).orElse(null));
+            Fields.millis(
+                    json, "writeP99Millis", waits.map(Waits::getWriteP99Micros).orElse(null));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}

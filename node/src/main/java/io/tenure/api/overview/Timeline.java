@@ -1,0 +1,125 @@
+package io.tenure.api.overview;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.proto.LeaseRecord;
+import io.tenure.protocol.proto.TermRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Merges what the members have recorded into one timeline of leaders and leases. A dead leader's part comes from its followers. */
+final class Timeline {
+    private static final int LEADERS_MAX = 100;
+    private static final int LEASES_MAX = 300;
+
+    /** {@code endMillis} is null while the lease is held. */
+    private record Held(int node, boolean isReadLease, long startMillis, Long endMillis, boolean isEstimated) {}
+
+    private final Overview cluster;
+    private final NavigableMap<Long, Leadership> byTerm = new TreeMap<>();
+
+    Timeline(Overview cluster) {
+        this.cluster = cluster;
+        for (Run run : cluster.runs) {
+            for (TermRecord record : run.report().getTermsList()) {
+                byTerm.computeIfAbsent(record.getTerm(), term -> new Leadership(new ArrayList<>()))
+                        .sightings()
+                        .add(new Leadership.Sighting(run, record));
+            }
+        }
+    }
+
+    void write(JsonGenerator json) throws IOException {
+        json.writeNumberField("timeMillis", cluster.timeMillis);
+        json.writeArrayFieldStart("leaders");
+        for (Leadership leadership : newest(List.copyOf(byTerm.values()), LEADERS_MAX)) {
+            write(json, leadership);
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("leases");
+        for (Held lease : newest(leases(), LEASES_MAX)) {
+            json.writeStartObject();
+            json.writeNumberField("node", lease.node());
+            json.writeStringField("kind", lease.isReadLease() ? "read" : "leader");
+            json.writeNumberField("startMillis", lease.startMillis());
+            Fields.number(json, "endMillis", lease.endMillis());
+            json.writeBooleanField("estimated", lease.isEstimated());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        Fields.numbers(
+                json,
+                "missing",
+                cluster.members.ids().stream()
+                        .filter(node -> cluster.runs.stream().noneMatch(run -> run.node() == node && run.isLive()))
+                        .toList());
+    }
+
+    private static <T> List<T> newest(List<T> all, int count) {
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    private void write(JsonGenerator json, Leadership leadership) throws IOException {
+        Leadership previous = valueOf(byTerm.lowerEntry(leadership.term()));
+        Leadership.Reason reason = previous == null
+                ? new Leadership.Reason("startup", "Node " + leadership.leader() + " is the first leader on record.")
+                : previous.whyItEnded();
+        // Clients have been waiting since the last leader that served them.
+        Leadership served = byTerm.headMap(leadership.term(), false).descendingMap().values().stream()
+                .filter(Leadership::hasCommitted)
+                .findFirst()
+                .orElse(null);
+        json.writeStartObject();
+        json.writeNumberField("term", leadership.term());
+        json.writeNumberField("leader", leadership.leader());
+        json.writeNumberField("startMillis", leadership.startMillis());
+        Fields.number(json, "endMillis", endMillis(leadership));
+        Fields.number(json, "previousLeader", previous == null ? null : previous.leader());
+        json.writeStringField("reason", reason.code());
+        json.writeStringField("description", reason.description());
+        Fields.number(json, "writeWaitMillis", served == null ? null : leadership.writeWaitMillis(served));
+        Fields.number(json, "readWaitMillis", served == null ? null : leadership.readWaitMillis(served));
+        Fields.number(json, "oldLeaseWaitMillis", leadership.oldLeaseWaitMillis());
+        json.writeEndObject();
+    }
+
+    private Long endMillis(Leadership leadership) {
+        return leadership.endMillis(valueOf(byTerm.higherEntry(leadership.term())));
+    }
+
+    private static Leadership valueOf(Map.Entry<Long, Leadership> entry) {
+        return entry == null ? null : entry.getValue();
+    }
+
+    private List<Held> leases() {
+        List<Held> leases = new ArrayList<>();
+        cluster.runs.forEach(run -> run.report().getLeasesList().forEach(record -> leases.add(held(run, record))));
+        for (Leadership leadership : byTerm.values()) {
+            if (leadership.own().isEmpty() && leadership.hasCommitted()) {
+                leases.add(new Held(leadership.leader(), false, leadership.startMillis(), endMillis(leadership), true));
+            }
+        }
+        leases.sort(Comparator.comparingLong(Held::startMillis));
+        return leases;
+    }
+
+    private Held held(Run run, LeaseRecord record) {
+        long startMillis = run.startMillis() + record.getStartMillis();
+        if (record.hasEndMillis() || run.isLive()) {
+            Long endMillis = record.hasEndMillis() ? run.startMillis() + record.getEndMillis() : null;
+            return new Held(run.node(), record.getIsReadLease(), startMillis, endMillis, false);
+        }
+        Leadership leadership = record.getIsReadLease() ? null : byTerm.get(record.getTerm());
+        Long endMillis = leadership == null ? Long.valueOf(run.lastSeenMillis()) : endMillis(leadership);
+        return new Held(
+                run.node(),
+                record.getIsReadLease(),
+                startMillis,
+                endMillis == null ? null : Math.max(startMillis, endMillis),
+                true);
+    }
+}

@@ -1,0 +1,81 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenure.model.DiskSpace;
+import io.tenure.model.LeadershipHistory;
+import io.tenure.model.NodeStatus;
+import io.tenure.model.Published;
+import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ReportRequest;
+import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.raft.lease.Lease;
+import io.tenure.stage.Clock;
+import java.util.concurrent.TimeUnit;
+
+/** Builds the {@code NodeReport} of a status, from which any member can show the whole cluster. Confined to the network thread. */
+public final class NodeReports {
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Published published;
+    private final GatewayMeter meter;
+    private final Clock clock;
+    private final TrafficHistory traffic = new TrafficHistory();
+
+    NodeReports(Published published, GatewayMeter meter, Clock clock) {
+        this.published = published;
+        this.meter = meter;
+        this.clock = clock;
+    }
+
+    void onWrite(long nanos) {
+        traffic.onWrite(nanos);
+    }
+
+    /** Records the traffic since the last call, and returns the nanoseconds until the next call is due. */
+    public long sampleTraffic() {
+        long reads = 0;
+        long failed = meter.failedWrites();
+        for (ReadMode mode : ReadMode.values()) {
+            if (mode != ReadMode.UNRECOGNIZED) {
+                reads += meter.reads(mode, GatewayMeter.ReadEnd.AT_ONCE)
+                        + meter.reads(mode, GatewayMeter.ReadEnd.CONFIRMED);
+                failed += meter.reads(mode, GatewayMeter.ReadEnd.REFUSED);
+            }
+        }
+        long uptimeNanos = clock.nanoTime() - published.leadership.get().startNanos();
+        traffic.sample(uptimeNanos / SECOND_NANOS, reads, failed);
+        return SECOND_NANOS - uptimeNanos % SECOND_NANOS;
+    }
+
+    NodeReport report(ReportRequest request, NodeStatus status) {
+        long now = clock.nanoTime();
+        LeadershipHistory history = published.leadership.get();
+        Lease readLease = published.readLease.get();
+        DiskSpace disk = status.disk();
+        NodeReport.Builder report = recordsOf(history)
+                .setRun(history.startNanos())
+                .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(now - history.startNanos()))
+                .setIsFull(disk.isFull() || disk.isScarce() || status.memory().isScant())
+                .setReadLeaseLeftMillis(
+                        readLease == null ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(readLease.endNanos() - now)))
+                .addAllSamples(traffic.after(request.getRun() == history.startNanos() ? request.getAfterSecond() : -1));
+        if (!disk.equals(DiskSpace.UNKNOWN)) {
+            report.setDiskFreeBytes(disk.usableBytes()).setDiskReservedBytes(disk.reserveBytes() + disk.wayOutBytes());
+        }
+        published
+                .roundTripNanos
+                .get()
+                .forEach((peer, nanos) -> report.addRoundTrips(
+                        RoundTrip.newBuilder().setNodeId(peer).setMicros(TimeUnit.NANOSECONDS.toMicros(nanos))));
+        return report.build();
+    }
+
+    private static NodeReport.Builder recordsOf(LeadershipHistory history) {
+        try {
+            return NodeReport.newBuilder().mergeFrom(history.records());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the Raft agent has published invalid records", e);
+        }
+    }
+}

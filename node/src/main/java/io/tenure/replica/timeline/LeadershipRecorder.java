@@ -1,0 +1,209 @@
+package io.tenure.replica.timeline;
+
+import io.tenure.model.LeadershipHistory;
+import io.tenure.protocol.proto.NodeReport;
+import io.tenure.protocol.proto.TermRecord;
+import io.tenure.protocol.proto.TermRecord.End;
+import io.tenure.raft.Event;
+import io.tenure.raft.Input;
+import io.tenure.raft.Message;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import io.tenure.raft.lease.Lease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Records each leader that this node knows, and why its leadership ended. It allocates only when something changes, and it never
+ * affects the core. Confined to the Raft agent's thread.
+ */
+public final class LeadershipRecorder {
+    static final int TERMS_MAX = 64;
+
+    /** A leader whose process is gone this soon after it gave up has done so in order to stop. */
+    private static final long STOP_MILLIS_MAX = 3_000;
+
+    private final Raft raft;
+    private final int self;
+    private final long startNanos;
+    private final Consumer<LeadershipHistory> publish;
+    private final List<TermRecord.Builder> terms = new ArrayList<>();
+    private final LeaseRecorder leases;
+    private final LeaseRecorder readLeases;
+
+    /** The newest record. Before the first leader it is a placeholder that has ended. */
+    private TermRecord.Builder last =
+            TermRecord.newBuilder().setTerm(-1).setLeader(Raft.NO_LEADER).setEndMillis(0);
+
+    /** Why the newest leadership has ended or is about to, as far as the inputs have shown. */
+    private End cause = End.END_UNKNOWN;
+
+    private long heardNanos;
+    private long turnNanos;
+    private boolean hasChanged;
+
+    /** {@code publish} gets the history now and after each change. */
+    public LeadershipRecorder(Raft raft, int self, long now, Consumer<LeadershipHistory> publish) {
+        this.raft = raft;
+        this.self = self;
+        this.publish = publish;
+        startNanos = now;
+        turnNanos = now;
+        leases = new LeaseRecorder(false, now);
+        readLeases = new LeaseRecorder(true, now);
+        publish();
+    }
+
+    /** Call it after the core has processed the input. */
+    public void onStep(long now, Input input) {
+        if (input instanceof Input.PeerGone gone) {
+            onPeerGone(now, gone.peer());
+        }
+        if (last.getLeader() == self) {
+            onStepAsLeader(input);
+        } else if (input instanceof Input.Receive received) {
+            onMessage(now, received.from(), received.message());
+        } else if (cause == End.END_UNKNOWN && !isLastCurrent()) {
+            cause = input instanceof Input.PeerGone
+                    ? End.END_CONNECTION_LOST
+                    : input instanceof Input.Tick ? End.END_TIMEOUT : cause;
+        }
+    }
+
+    private void onPeerGone(long now, int peer) {
+        for (TermRecord.Builder term : terms) {
+            if (term.getLeader() == peer
+                    && (!term.hasEndMillis() || millis(now) - term.getEndMillis() <= STOP_MILLIS_MAX)) {
+                term.setStopped(true);
+                hasChanged = true;
+            }
+        }
+    }
+
+    private void onStepAsLeader(Input input) {
+        if (input instanceof Input.Stop) {
+            cause = End.END_SHUTDOWN;
+        } else if (input instanceof Input.Removed) {
+            cause = End.END_REMOVAL;
+        } else if (input instanceof Input.Transfer transfer && cause == End.END_UNKNOWN && raft.holdsRequests()) {
+            cause = transfer.ticket() == Input.NO_TICKET ? End.END_PLACEMENT : End.END_TRANSFER;
+        }
+    }
+
+    private void onMessage(long now, int from, Message message) {
+        boolean isFromLeader = from == last.getLeader();
+        if (isFromLeader && isLastCurrent()) {
+            heardNanos = now;
+            cause = End.END_UNKNOWN;
+        } else if (isFromLeader && message instanceof Message.TimeoutNow) {
+            heardNanos = now;
+            cause = End.END_HANDED_OVER;
+        } else if (message instanceof Message.RequestVote vote
+                && vote.release() != null
+                && vote.release().term() == last.getTerm()) {
+            cause = End.END_HANDED_OVER;
+        } else if (isFromLeader && message instanceof Message.LeaseRelease && cause == End.END_UNKNOWN) {
+            cause = End.END_RELEASED;
+        }
+    }
+
+    private boolean isLastCurrent() {
+        return raft.leader() == last.getLeader() && raft.currentTerm() == last.getTerm();
+    }
+
+    /** Call it at the end of each turn, with the leases that were published. Each is null if the node has none. */
+    public void endTurn(long now, Lease lease, Lease readLease, List<Event> events) {
+        hasChanged |= leases.update(now, lease);
+        hasChanged |= readLeases.update(now, readLease);
+        if (!last.hasEndMillis() && !isLastCurrent()) {
+            end(now, events);
+        }
+        if (raft.leader() != Raft.NO_LEADER) {
+            if (last.hasEndMillis()) {
+                begin(now);
+            }
+            noteProgress(now, events);
+        }
+        turnNanos = now;
+        if (hasChanged) {
+            publish();
+        }
+    }
+
+    private void end(long now, List<Event> events) {
+        long endNanos = heardNanos;
+        if (last.getLeader() == self) {
+            cause = has(events, Event.Kind.COMMITS_NOTHING) ? End.END_STALLED : cause;
+            endNanos = cause == End.END_UNKNOWN && last.hasFirstLeaseMillis() ? leases.renewedNanos() : now;
+            if (cause == End.END_UNKNOWN && now - turnNanos > raft.timing().electionTimeoutMinNanos()) {
+                cause = End.END_PAUSED;
+            } else if (cause == End.END_UNKNOWN && has(events, Event.Kind.LEASE_RENEWAL_FAILED)) {
+                cause = End.END_LOST_MAJORITY;
+            }
+        }
+        last.setEndMillis(millis(endNanos)).setEnd(cause);
+        hasChanged = true;
+    }
+
+    /** A follower that has lost contact for a while finds the same leader again, and continues its record. */
+    private void begin(long now) {
+        if (!isLastCurrent()) {
+            if (terms.size() == TERMS_MAX) {
+                terms.remove(0);
+            }
+            last = TermRecord.newBuilder()
+                    .setTerm(raft.currentTerm())
+                    .setLeader(raft.leader())
+                    .setStartMillis(millis(now));
+            terms.add(last);
+        }
+        last.clearEndMillis().clearEnd().clearStopped();
+        cause = End.END_UNKNOWN;
+        heardNanos = now;
+        hasChanged = true;
+    }
+
+    private void noteProgress(long now, List<Event> events) {
+        if (!last.hasFirstCommitMillis()) {
+            if (has(events, Event.Kind.WAITING_FOR_OLD_LEASE)) {
+                last.setWaitedForOldLease(true);
+            }
+            if (raft.log().term(raft.commitIndex()) == last.getTerm()) {
+                last.setFirstCommitMillis(millis(now));
+                hasChanged = true;
+            }
+        }
+        if (raft.role() == Role.LEADER) {
+            if (!last.hasFirstLeaseMillis() && leases.isHeld()) {
+                last.setFirstLeaseMillis(millis(now));
+            }
+            // A transfer may be abandoned. The only one that begins without an input is that of a leader that is being
+            // removed.
+            cause = !raft.holdsRequests() ? End.END_UNKNOWN : cause == End.END_UNKNOWN ? End.END_REMOVAL : cause;
+        }
+    }
+
+    private static boolean has(List<Event> events, Event.Kind kind) {
+        for (int i = 0; i < events.size(); i++) {
+            if (events.get(i).kind() == kind) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos - startNanos);
+    }
+
+    private void publish() {
+        hasChanged = false;
+        NodeReport.Builder records = NodeReport.newBuilder().addAllLeases(leases.records()).addAllLeases(readLeases.records());
+        for (TermRecord.Builder term : terms) {
+            records.addTerms(term);
+        }
+        publish.accept(new LeadershipHistory(startNanos, records.build().toByteArray()));
+    }
+}
