@@ -12,6 +12,7 @@ import io.tenure.bench.load.LoadCommand;
 import io.tenure.bench.measure.BackupCommand;
 import io.tenure.bench.measure.BenchmarksCompareCommand;
 import io.tenure.bench.measure.BigDataCommand;
+import io.tenure.bench.measure.ConsoleCommand;
 import io.tenure.bench.measure.DeadFollowerCommand;
 import io.tenure.bench.measure.DriveCommand;
 import io.tenure.bench.measure.EchoCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
             DeadFollowerCommand.class,
             ScenariosCommand.class,
             IdleCommand.class,
+            ConsoleCommand.class,
             StallsCommand.class,
             FuzzPortsCommand.class,
             EchoCommand.class,

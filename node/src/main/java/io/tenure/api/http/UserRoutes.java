@@ -11,6 +11,7 @@ import io.tenure.security.Caller;
 import io.tenure.security.Identity;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
+import io.tenure.security.Refusal;
 import io.tenure.security.User;
 import java.io.IOException;
 import java.util.List;
@@ -55,6 +56,11 @@ final class UserRoutes {
 
     static Response list(ReplicaBridge node, Request request, Caller caller) {
         request.allow();
+        // A port without security checks no rights beforehand, and this is the one right that its callers lack.
+        Refusal refusal = node.access().check(caller, Route.USERS.path(), Route.USERS.needs(request));
+        if (refusal != null) {
+            throw HttpException.of(refusal);
+        }
         node.access().audit().allowed(caller, "USERS list");
         return Response.json(HttpResponseStatus.OK, json -> {
             json.writeArrayFieldStart("users");

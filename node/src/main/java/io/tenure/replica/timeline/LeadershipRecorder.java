@@ -200,7 +200,8 @@ public final class LeadershipRecorder {
 
     private void publish() {
         hasChanged = false;
-        NodeReport.Builder records = NodeReport.newBuilder().addAllLeases(leases.records()).addAllLeases(readLeases.records());
+        NodeReport.Builder records =
+                NodeReport.newBuilder().addAllLeases(leases.records()).addAllLeases(readLeases.records());
         for (TermRecord.Builder term : terms) {
             records.addTerms(term);
         }

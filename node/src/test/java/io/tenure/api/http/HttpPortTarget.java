@@ -21,10 +21,22 @@ public final class HttpPortTarget {
         Choices choices = Choices.of(input);
         int pieceBytes = 1 + choices.below(256);
         byte[] sent = choices.rest();
+        parseTransaction(sent);
         List<String> whole = read(sent, Math.max(1, sent.length));
         List<String> split = read(sent, pieceBytes);
         if (!whole.equals(split)) {
             throw new AssertionError("in pieces of " + pieceBytes + " it reads " + split + ", and not " + whole);
+        }
+    }
+
+    /** The same bytes as the body of a transaction. */
+    private static void parseTransaction(byte[] body) {
+        try {
+            Transactions.parse(JsonObject.parse(ByteString.copyFrom(body)));
+        } catch (HttpException e) {
+            if (e.response().status().code() != 400) {
+                throw new AssertionError("a bad body gets " + e.response().status(), e);
+            }
         }
     }
 

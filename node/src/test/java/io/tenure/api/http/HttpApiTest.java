@@ -1,0 +1,256 @@
+package io.tenure.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tenure.server.ClusterWithPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The JSON routes of a cluster of three. Each response is also checked against the OpenAPI description. */
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class HttpApiTest {
+    private static final String JSON_TYPE = "Content-Type: application/json\r\n";
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterWithPorts cluster;
+    private static OpenApi api;
+    private static int node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        api = new OpenApi();
+        cluster = new ClusterWithPorts(folder, 3, "");
+        node = cluster.follower();
+        ask(200, "PUT /keys/first");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static JsonNode ask(int status, String line) throws IOException {
+        return ask(status, line, "", "");
+    }
+
+    private static JsonNode ask(int status, String line, String headers, String body) throws IOException {
+        String response = RawHttp.exchange(
+                cluster.httpPort(node),
+                line + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n"
+                        + body.replace('\'', '"'));
+        assertThat(response).as("%s %s", line, body).startsWith("HTTP/1.1 " + status);
+        JsonNode json = new ObjectMapper().readTree(response.substring(response.indexOf("\r\n\r\n")));
+        api.checkResponse(line.split(" ", -1)[0], line.split(" ", -1)[1], status, json);
+        return json;
+    }
+
+    private static JsonNode transact(int status, String body) throws IOException {
+        return ask(status, "POST /txn", JSON_TYPE, body);
+    }
+
+    @Test
+    void theDescriptionHasExactlyTheRoutesAndValidExamples() throws IOException {
+        assertThat(ask(200, "GET /openapi.json")).isEqualTo(api.document);
+        List<String> described = new ArrayList<>();
+        api.document
+                .get("paths")
+                .properties()
+                .forEach(path -> path.getValue()
+                        .fieldNames()
+                        .forEachRemaining(method -> described.add(method + " " + path.getKey())));
+        described.removeIf(entry -> entry.startsWith("parameters "));
+        assertThat(described)
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Route.values())
+                        .filter(route -> route != Route.UNKNOWN)
+                        .flatMap(route -> route.methods().stream()
+                                .filter(method -> !method.matches("HEAD|OPTIONS"))
+                                .map(method -> method.toLowerCase(Locale.ROOT) + " "
+                                        + route.path().replace("KEY", "{key}")))
+                        .toList());
+        api.document.findParents("$ref").forEach(api::resolve);
+        api.document
+                .findParents("example")
+                .forEach(media -> api.check(media.get("schema"), media.get("example"), "example"));
+        assertThat(api.document.findValuesAsText("operationId"))
+                .hasSameSizeAs(described)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aTransactionRunsAllStepsOrNone() throws IOException {
+        String body =
+                "{'conditions':[{'key':'t','exists':false}],'steps':[{'op':'set','key':'t','valueBase64':'/w==','ttlMillis':99000},"
+                        + "{'op':'add','key':'n','amount':-2},{'op':'append','key':'n','value':'1'},{'op':'get','key':'n'},{'op':'delete','key':'none'}]}";
+        JsonNode results = transact(200, body).get("results");
+        assertThat(results.at("/0/ttlMillis").asLong()).isEqualTo(99_000);
+        assertThat(results.at("/1/sum").asLong()).isEqualTo(-2);
+        assertThat(results.at("/3/value").asText()).isEqualTo("-21");
+        assertThat(transact(409, body).get("valueBase64").asText()).isEqualTo("/w==");
+        assertThat(transact(409, "{'steps':[{'op':'delete','key':'n'},{'op':'add','key':'t','amount':1}]}")
+                        .get("failedStep")
+                        .asInt())
+                .isOne();
+        assertThat(ask(200, "GET /keys/n").get("value").asText()).isEqualTo("-21");
+        assertThat(transact(200, "{'steps':[{'op':'set','key':'t','value':'','keepTtl':true}]}")
+                        .at("/results/0/ttlMillis")
+                        .asLong())
+                .isPositive();
+    }
+
+    @Test
+    void badRequestsAreRefused() throws IOException {
+        for (String body : List.of(
+                "",
+                "[]",
+                "{}",
+                "{'steps':[",
+                "{'steps':[1]}",
+                "{'step':[]}",
+                "[".repeat(99),
+                "{'steps':[{'op':'get','key':'a','key':'b'}]}",
+                "{'steps':[{'op':'get','key':'\\ud800'}]}",
+                "{'steps':[{'op':'get','keyBase64':'!'}]}",
+                "{'steps':[{'op':'expire','key':'a'}]}",
+                "{'steps':[{'op':'add','key':'a','amount':1.5}]}",
+                "{'conditions':[{'key':'a'}]}",
+                "{'conditions':[{'key':'a','revision':null}]}")) {
+            transact(400, body);
+        }
+        for (String line : List.of(
+                "GET /ttl",
+                "PUT /ttl?key=a",
+                "GET /history?key=a&limit=0",
+                "GET /cluster?x",
+                "GET /cluster/traffic?seconds=601",
+                "GET /cluster/regions?leader=7")) {
+            ask(400, line);
+        }
+        ask(400, "POST /cluster/transfer", JSON_TYPE, "{'to':7}");
+        ask(415, "POST /txn", "Content-Type: text/plain\r\n", "{}");
+        ask(403, "GET /users");
+    }
+
+    @Test
+    void aTtlChangesWithoutTheRevision() throws IOException {
+        long revision = ask(200, "PUT /keys/ttl", "", "abc").get("revision").asLong();
+        ask(412, "PUT /ttl?key=ttl&ttlMillis=1", "If-Match: 1\r\n", "");
+        assertThat(ask(200, "PUT /ttl?key=ttl&ttlMillis=99000").get("revision").asLong())
+                .isEqualTo(revision);
+        assertThat(ask(200, "GET /ttl?key=ttl").get("ttlMillis").asLong()).isBetween(1L, 99_000L);
+        ask(200, "DELETE /ttl?key=ttl");
+        assertThat(ask(200, "GET /ttl?key=ttl").toString()).endsWith("null,\"valueBytes\":3}");
+        ask(404, "GET /ttl?key=absent");
+        ask(404, "PUT /ttl?key=absent&ttlMillis=5");
+    }
+
+    @Test
+    void historyComesInPagesWithTheNewestFirst() throws IOException {
+        ask(200, "PUT /keys/h", "", "old");
+        for (int i = 0; i < 20; i++) {
+            cluster.client().set("other", "v");
+        }
+        ask(200, "DELETE /keys/h");
+        ask(200, "PUT /keys/h", "", "v".repeat(5000));
+        JsonNode page = ask(200, "GET /history?key=h&limit=2");
+        assertThat(page.at("/changes/0/value").asText()).hasSize(HistorySearch.VALUE_BYTES_MAX);
+        assertThat(page.at("/changes/1/deleted").asBoolean()).isTrue();
+        List<String> older = new ArrayList<>();
+        while (page.has("next")) {
+            page = ask(200, "GET " + page.get("next").asText());
+            older.addAll(page.findValuesAsText("value"));
+        }
+        assertThat(older).containsExactly("old");
+    }
+
+    @Test
+    void otherSitesCannotWriteOrShowValues() throws IOException {
+        String body = "{'steps':[{'op':'set','key':'site','value':'v'}]}";
+        for (String headers : List.of(
+                "Sec-Fetch-Site: cross-site\r\n",
+                "Sec-Fetch-Site: same-site\r\n",
+                "Origin: null\r\n",
+                "Host: localhost:1\r\nOrigin: http://localhost:2\r\n",
+                "Host: other.example\r\n")) {
+            ask(403, "POST /txn", JSON_TYPE + headers, body);
+            ask(403, "POST /cluster/transfer", JSON_TYPE + headers, "{}");
+            ask(403, "PUT /keys/site", headers, "v");
+        }
+        ask(403, "GET /cluster", "Host: other.example\r\n", "");
+        ask(404, "GET /keys/site");
+        ask(200, "POST /txn", JSON_TYPE + "Host: localhost:1\r\nOrigin: http://localhost:1\r\n", body);
+        assertThat(RawHttp.exchange(cluster.httpPort(node), "GET /keys/site?raw HTTP/1.1\r\n\r\n"))
+                .contains("; sandbox", "nosniff");
+    }
+
+    @Test
+    void aHealthyClusterIsDescribed() throws Exception {
+        ClusterWithPorts.await(
+                "health", () -> ask(200, "GET /cluster").get("health").asText().equals("healthy"));
+        ClusterWithPorts.await(
+                "traffic",
+                () -> ask(200, "GET /cluster/traffic")
+                        .get("writeP99Millis")
+                        .valueStream()
+                        .anyMatch(JsonNode::isNumber));
+        ClusterWithPorts.await(
+                "round trips",
+                () -> ask(200, "GET /cluster/regions?readLeases=0,1,2")
+                                .at("/requested/costs/0/writeMillis")
+                                .asDouble()
+                        > 0);
+        ClusterWithPorts.await(
+                "slow writes",
+                () -> !ask(200, "GET /cluster/slow-writes").get("writes").isEmpty());
+        assertThat(ask(200, "GET /whoami").get("secured").asBoolean()).isFalse();
+        assertThat(ask(200, "GET /status").get("node").asInt()).isEqualTo(node);
+        assertThat(ask(200, "GET /keys?limit=1&keysOnly").get("keys")).hasSize(1);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void theTimelineAndHealthSurviveTheLossOfMembers() throws Exception {
+        int next = (cluster.leader() + 1) % 3;
+        assertThat(ask(200, "POST /cluster/transfer", JSON_TYPE, "{'to':" + next + "}")
+                        .get("leader")
+                        .asInt())
+                .isEqualTo(next);
+        awaitChange("transfer");
+        node = (next + 1) % 3;
+        cluster.stop(next);
+        awaitChange("shutdown");
+        assertThat(ask(200, "GET /cluster").findValuesAsText("code")).contains("unreachable");
+        assertThat(ask(200, "GET /cluster/timeline").findValuesAsText("estimated"))
+                .contains("true");
+        cluster.stop((next + 2) % 3);
+        ClusterWithPorts.await(
+                "no majority",
+                () -> ask(200, "GET /cluster").at("/problems/0/code").asText().equals("no_majority"));
+        assertThat(ask(200, "GET /cluster/regions").get("current").isNull()).isTrue();
+    }
+
+    private static void awaitChange(String reason) throws Exception {
+        ClusterWithPorts.await(reason, () -> {
+            JsonNode leaders = ask(200, "GET /cluster/timeline").get("leaders");
+            JsonNode last = leaders.get(leaders.size() - 1);
+            return last.get("reason").asText().equals(reason)
+                    && last.get("writeWaitMillis").isNumber();
+        });
+    }
+}

@@ -1,0 +1,86 @@
+package io.tenure.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Checks JSON against {@code openapi.json}. It is stricter than JSON Schema: undocumented fields and unknown keywords fail. */
+final class OpenApi {
+    private static final Set<String> KEYWORDS = Set.of(
+            "type",
+            "description",
+            "required",
+            "properties",
+            "additionalProperties",
+            "items",
+            "enum",
+            "examples",
+            "minimum",
+            "maxItems",
+            "contentEncoding");
+
+    final JsonNode document;
+
+    OpenApi() throws IOException {
+        try (InputStream in = Route.class.getResourceAsStream("openapi.json")) {
+            document = new ObjectMapper().readTree(in);
+        }
+    }
+
+    JsonNode resolve(JsonNode node) {
+        return node.has("$ref") ? document.requiredAt(node.get("$ref").asText().substring(1)) : node;
+    }
+
+    void checkResponse(String method, String target, int status, JsonNode body) {
+        String path = target.replaceFirst("\\?.*", "").replaceFirst("^/keys/.*", "/keys/{key}");
+        JsonNode responses = document.get("paths")
+                .required(path)
+                .required(method.toLowerCase(Locale.ROOT))
+                .get("responses");
+        JsonNode response =
+                status < 400 || responses.has("" + status) ? responses.required("" + status) : responses.get("default");
+        check(resolve(response).requiredAt("/content/application~1json/schema"), body, method + " " + target);
+    }
+
+    void check(JsonNode reference, JsonNode value, String where) {
+        JsonNode schema = resolve(reference);
+        if (schema.has("oneOf")) {
+            check(schema.get("oneOf").get(value.isNull() ? 1 : 0), value, where);
+            return;
+        }
+        assertThat(KEYWORDS).as(where).containsAll(schema::fieldNames);
+        JsonNode type = schema.required("type");
+        Iterable<JsonNode> types = type.isArray() ? type : List.of(type);
+        assertThat(types).as("%s is %s", where, value).anyMatch(each -> hasType(value, each.asText()));
+        if (schema.has("enum")) {
+            assertThat(schema.get("enum")).as(where).contains(value);
+        }
+        if (value.isArray()) {
+            value.forEach(element -> check(schema.required("items"), element, where + "[]"));
+        } else if (value.isObject() && (schema.has("properties") || schema.has("additionalProperties"))) {
+            schema.path("required")
+                    .forEach(name -> assertThat(value.has(name.asText()))
+                            .as("%s has %s", where, name)
+                            .isTrue());
+            value.properties()
+                    .forEach(field -> check(
+                            schema.has("properties")
+                                    ? schema.get("properties").required(field.getKey())
+                                    : schema.get("additionalProperties"),
+                            field.getValue(),
+                            where + "." + field.getKey()));
+        }
+    }
+
+    private static boolean hasType(JsonNode value, String type) {
+        return type.equals("integer")
+                ? value.isIntegralNumber()
+                : type.equalsIgnoreCase(value.getNodeType().name());
+    }
+}
