@@ -72,6 +72,10 @@ tls:
 # The DNS domain of the Kubernetes cluster. Only the node certificate uses it.
 clusterDomain: cluster.local
 
+# A pod is ready no sooner than this after its start. A new pod has a new IP address, and the cluster's DNS commonly
+# caches the old one for 30 seconds. If the next pod stopped earlier, nodes and clients might not reach a majority or the leader.
+readinessDelaySeconds: 30
+
 # With "required", no two pods share a machine, so you need as many machines as replicas. Use that in production.
 # With "preferred", the scheduler spreads the pods if it can. In both cases, it prefers different zones.
 antiAffinity: preferred

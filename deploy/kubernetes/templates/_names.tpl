@@ -20,7 +20,10 @@
 clusterId={{ include "tenure.clusterId" . }} realm={{ include "tenure.realm" . | default "(no TLS)" }} peer={{ .Values.ports.peer }} client={{ .Values.ports.client }}
 {{- end }}
 
-{{/* The DNS name of a pod is POD.DOMAIN. */}}
+{{/*
+The DNS name of a pod is POD.DOMAIN. It omits the cluster's domain, because the full name is in the pod's /etc/hosts,
+where a replaced node would never see that its name has moved.
+*/}}
 {{- define "tenure.domain" -}}
 {{ include "tenure.name" . }}-pods.{{ .Release.Namespace }}.svc
 {{- end }}

@@ -67,7 +67,13 @@ spec:
           # /livez responds as soon as the JVM has allocated its heap, before the node has joined or read its log.
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
           livenessProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3}
-          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3}
+          readinessProbe:
+            httpGet: {path: /readyz, port: http}
+            # minReadySeconds would not do: drains ignore it, and so do rolling updates with the Parallel policy.
+            initialDelaySeconds: {{ .Values.readinessDelaySeconds }}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:

@@ -38,7 +38,8 @@ refused() { # VALUES TEXT
 }
 
 version="$(java -jar "$chart/../../node/target/node.jar" --version)"
-variant replicas=3 "Job Job Role RoleBinding ServiceAccount" "tenure:${version#tenure }\"" "verbs: [create]" "realm: db-tenure.apps"
+variant replicas=3 "Job Job Role RoleBinding ServiceAccount" "tenure:${version#tenure }\"" "verbs: [create]" "realm: db-tenure.apps" \
+  "initialDelaySeconds: 30"
 variant tls.mode=none,replicas=1,serviceMonitor.enabled=true "Job ServiceMonitor" "security: none" \
   'cluster: "db-tenure-0.db-tenure-pods.apps.svc:7200"'
 variant tls.mode=cert-manager,tls.issuerRef.name=ca,antiAffinity=required,serviceMonitor.enabled=true \
