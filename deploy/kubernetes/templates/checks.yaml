@@ -16,7 +16,23 @@
 {{- if ne (values .Values.ports | toStrings | uniq | len) (len .Values.ports) }}
   {{- fail "the values in ports must all differ" }}
 {{- end }}
-{{- if ne (eq .Values.tls.mode "cert-manager") (hasKey .Values.tls.issuerRef "name") }}
+{{- if not (or (get (.Values.resources.limits | default dict) "memory") (contains "-Xmx" .Values.javaOptions)) }}
+  {{- fail "set resources.limits.memory, or -Xmx in javaOptions. Otherwise each node takes 40% of its machine's memory when it starts" }}
+{{- end }}
+{{- if regexMatch ":[^/]*$" .Values.image.repository }}
+  {{- fail "image.repository must not end with a tag. Set image.tag instead" }}
+{{- end }}
+{{- if not (regexMatch "^[a-z]" $name) }}
+  {{- fail (printf "the name of a Service must begin with a letter, unlike %s. Choose another release name, or set fullnameOverride" $name) }}
+{{- end }}
+{{- $secrets := list (print $name "-ca") }}
+{{- range list "node" "root" "monitor" }}
+  {{- $secrets = append $secrets (include "tenure.secret" (list $ .)) }}
+{{- end }}
+{{- if and (has .Values.tls.mode (list "generate" "cert-manager")) (ne (uniq $secrets | len) (len $secrets)) }}
+  {{- fail (printf "the names in tls.secrets must differ from each other and from %s-ca" $name) }}
+{{- end }}
+{{- if ne (eq .Values.tls.mode "cert-manager") (not (empty .Values.tls.issuerRef.name)) }}
   {{- fail "set both tls.mode=cert-manager and tls.issuerRef.name, or neither" }}
 {{- end }}
 {{- if and .Values.backup.enabled (not .Values.backup.claim) }}

@@ -40,8 +40,8 @@ refused() { # VALUES TEXT
 version="$(java -jar "$chart/../../node/target/node.jar" --version)"
 variant replicas=3 "Job Job Role RoleBinding ServiceAccount" "tenure:${version#tenure }\"" "verbs: [create]" "realm: db-tenure.apps" \
   "initialDelaySeconds: 30"
-variant tls.mode=none,replicas=1,serviceMonitor.enabled=true "Job ServiceMonitor" "security: none" \
-  'cluster: "db-tenure-0.db-tenure-pods.apps.svc:7200"'
+variant tls.mode=none,replicas=1,serviceMonitor.enabled=true,image.repository=localhost:5000/tenure "Job ServiceMonitor" \
+  "security: none" 'cluster: "db-tenure-0.db-tenure-pods.apps.svc:7200"'
 variant tls.mode=cert-manager,tls.issuerRef.name=ca,antiAffinity=required,serviceMonitor.enabled=true \
   "Certificate Certificate Certificate Job ServiceMonitor" '["*.db-tenure-pods.apps.svc",' urn:tenure:db-tenure.apps:monitor \
   requiredDuringScheduling "scheme: https"
@@ -54,6 +54,11 @@ refused replicas=0 replicas
 refused replica=5 replica
 refused tls.mode=off mode
 refused tls.mode=cert-manager tls.issuerRef.name
+refused tls.mode=cert-manager,tls.issuerRef.name= tls.issuerRef.name
+refused tls.secrets.node=same,tls.secrets.root=same "must differ"
+refused resources.limits=null resources.limits.memory
+refused resources.limit.memory=4Gi limit
+refused image.repository=tenure:1 image.tag
 refused ports.http=7200 "must all differ"
 refused settings.http.port=80 "remove settings.http.port"
 refused settings.security=none "set tls.mode to none"
