@@ -47,6 +47,14 @@
   {{- end }}
 {{- end }}
 
+{{- /* The upgrade that ends a restore deletes its Job, and the first pod would found an empty cluster on an empty volume. */}}
+{{- if and .Release.IsUpgrade .Values.restore.claim }}
+  {{- $job := lookup "batch/v1" "Job" .Release.Namespace (print $name "-restore") }}
+  {{- if and $job (not (dig "status" "succeeded" 0 $job)) }}
+    {{- fail (printf "the Job %s-restore has not succeeded. Wait for it, or read its log, uninstall the release and restore again" $name) }}
+  {{- end }}
+{{- end }}
+
 {{- /* Claims outlive a release. A member whose claim gets no pod would be missing from the majority. */}}
 {{- $unused := printf "data-%s-%d" $name (empty .Values.restore.file | ternary (int .Values.replicas) 1) }}
 {{- if and .Release.IsInstall (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $unused) }}
