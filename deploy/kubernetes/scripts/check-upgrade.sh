@@ -1,11 +1,18 @@
 #!/usr/bin/env bash
-# Refuses an upgrade or a rollback that would stop the pod of a member, or would keep restarted pods from talking to the others.
+# Refuses an upgrade or a rollback that would stop the pod of a member, or would keep restarted pods from starting or from talking
+# to the others.
 set -euo pipefail
 
 refuse() {
   printf '%s\n' "$@" "The running cluster was not changed." >&2
   exit 1
 }
+
+# All pods share one ConfigMap, so invalid settings would keep every node from restarting, not just the first one to be upgraded.
+host="$NAME-0.$DOMAIN"
+printf '%s\n' "$NEW_SETTINGS" > /tmp/node.yaml
+tenure join --check --conf /tmp/node.yaml --cluster "$host:$CLIENT_PORT" --peer "$host:$PEER_PORT" --client "$host:$CLIENT_PORT" > /dev/null \
+  || refuse "A node would not start with these settings."
 
 if [ -z "${OLD_REPLICAS:-}" ]; then
   echo "no cluster is installed yet"

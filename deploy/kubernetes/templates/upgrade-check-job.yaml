@@ -1,4 +1,6 @@
 {{- $name := include "tenure.name" . -}}
+{{- /* This pod has neither the node's key nor its volume. */ -}}
+{{- $settings := mergeOverwrite (include "tenure.settings" . | fromYaml) (dict "security" "none" "dataDir" "/tmp/data") -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -26,6 +28,9 @@ spec:
             - {name: DOMAIN, value: {{ include "tenure.domain" . }}}
             - {name: NEW_REPLICAS, value: {{ quote .Values.replicas }}}
             - {name: NEW_FIXED_VALUES, value: {{ include "tenure.fixedValues" . | quote }}}
+            - {name: NEW_SETTINGS, value: {{ toYaml $settings | quote }}}
+            - {name: PEER_PORT, value: {{ quote .Values.ports.peer }}}
+            - {name: CLIENT_PORT, value: {{ quote .Values.ports.client }}}
             # The ConfigMap still describes the running cluster. Argo CD also runs this Job before the first installation,
             # so the ConfigMap and the Secrets are optional.
             - {name: OLD_REPLICAS, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: replicas, optional: true}}}

@@ -65,6 +65,18 @@ refused settings.security=none "set tls.mode to none"
 refused backup.enabled=true backup.claim
 refused restore.file=f,restore.claim=b clusterId
 
+# Runs the check before an upgrade as it is rendered, with its files in $work. No cluster is installed, so it checks only the settings.
+check_upgrade() { # VALUES
+  local settings
+  settings="$(render --set "$1" --show-only templates/upgrade-check-job.yaml | sed -n 's/.*NEW_SETTINGS, value: "\(.*\)"}$/\1/p')"
+  PATH="$chart/../bin:$PATH" NAME=db DOMAIN=pods PEER_PORT=7100 CLIENT_PORT=7200 NEW_SETTINGS="$(printf '%b' "${settings//\/tmp/$work}")" \
+    bash <(sed "s|/tmp/|$work/|" "$chart/scripts/check-upgrade.sh") > "$work/checked" 2>&1
+}
+
+check_upgrade settings.profile=geo || fail "the check before an upgrade refuses valid settings: $(cat "$work/checked")"
+if check_upgrade settings.profle=geo; then fail "the check before an upgrade accepts an unknown setting"; fi
+grep -qF profle "$work/checked" || fail "the check before an upgrade does not name the unknown setting: $(cat "$work/checked")"
+
 render --set tls.mode=none,settings.limits.valueBytesMax=2000000 --show-only templates/settings.yaml \
   | sed -n '/node.yaml: |/,$ s/^    //p' | sed "s|/var/lib/tenure|$work/data|" > "$work/node.yaml"
 java -jar "$chart/../../node/target/node.jar" join --check --conf "$work/node.yaml" --cluster a:7200 --peer a:7100 --client a:7200 > /dev/null
