@@ -52,7 +52,7 @@ public final class NodeReports {
         long now = clock.nanoTime();
         LeadershipHistory history = published.leadership.get();
         Lease readLease = published.readLease.get();
-        DiskSpace disk = status.disk();
+        DiskSpace disk = published.disk.get();
         NodeReport.Builder report = recordsOf(history)
                 .setRun(history.startNanos())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(now - history.startNanos()))

@@ -35,5 +35,8 @@ public final class Published {
     public final AtomicReference<SortedMap<Integer, Long>> roundTripNanos =
             new AtomicReference<>(Collections.emptySortedMap());
 
+    /** The latest measurement. The status has one only once the disk has begun to fill up. */
+    public final AtomicReference<DiskSpace> disk = new AtomicReference<>(DiskSpace.UNKNOWN);
+
     public final PlacementState placement = new PlacementState();
 }

@@ -234,12 +234,13 @@ final class ReplicaStorage {
                         files.configuration()),
                 new LogAgent.Keys(queues.time, files.time(), history, afterDisk(history::answer)),
                 new DiskWatch(
-                        dependencies.disk(),
-                        settings.nodeFolder(),
-                        dependencies.clock(),
-                        settings.limits().diskReserveBytes(),
-                        this::compactionReserveBytes,
-                        afterDisk(this::onDiskSpace)));
+                                dependencies.disk(),
+                                settings.nodeFolder(),
+                                dependencies.clock(),
+                                settings.limits().diskReserveBytes(),
+                                this::compactionReserveBytes,
+                                afterDisk(this::onDiskSpace))
+                        .observedBy(published.disk::set));
     }
 
     private SnapshotStage newSnapshotStage(Inbox<SnapshotTask> tasks) {

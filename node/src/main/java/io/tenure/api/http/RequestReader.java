@@ -116,7 +116,7 @@ final class RequestReader {
 
     /** The size that the body may reach. A chunked body is taken for small until it has proved to be large. */
     long expectedBodyBytes() {
-        return HttpUtil.getContentLength(head, body.size() > Quotas.SMALL_BYTES_MAX ? (long) bodyBytesMax : 0L);
+        return HttpUtil.getContentLength(head, body.size() > Quotas.SMALL_BYTES_MAX ? bodyBytesMax() : 0L);
     }
 
     /** Roughly the memory that this reader uses. */
@@ -211,8 +211,13 @@ final class RequestReader {
         checkSize(HttpUtil.getContentLength(head, 0L));
     }
 
+    /** A transaction has room for the largest value in Base64, and for its key and conditions. */
+    private long bodyBytesMax() {
+        return head.method().equals(HttpMethod.POST) ? bodyBytesMax * 4L / 3 + (16 << 10) : bodyBytesMax;
+    }
+
     private void checkSize(long bytes) {
-        if (bytes > bodyBytesMax) {
+        if (bytes > bodyBytesMax()) {
             throw HttpException.of(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                     "the value is larger than the limit of " + bodyBytesMax + " bytes (limits.valueBytesMax)");

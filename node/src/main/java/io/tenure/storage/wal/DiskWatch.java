@@ -33,6 +33,7 @@ public final class DiskWatch {
     private boolean full;
     private DiskRoom room = DiskRoom.PLENTY;
     private long lookAtNanos = Stage.NEVER;
+    private Consumer<DiskSpace> observer = space -> {};
 
     /**
      * Makes it for the disk that {@code folder} is on, which exists by the first look.
@@ -55,6 +56,12 @@ public final class DiskWatch {
         this.wayOutBytes = wayOutBytes;
     }
 
+    /** Also reports every measurement to {@code observer}, which must not block. Call it before the first look. */
+    public DiskWatch observedBy(Consumer<DiskSpace> observer) {
+        this.observer = observer;
+        return this;
+    }
+
     /**
      * Looks, if there is cause to.
      *
@@ -71,6 +78,7 @@ public final class DiskWatch {
         looked = true;
         DiskSpace space =
                 new DiskSpace(folder, now, refused ? 0 : usableBytes(), reserveBytes, wayOutBytes.getAsLong());
+        observer.accept(space);
         if (isShort() || space.isFull() || (space.room() != room && !isFreeing)) {
             room = space.room();
             listener.accept(space);
