@@ -48,6 +48,11 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <xchart.version>3.8.8</xchart.version>
 
+    <!-- The console's libraries. bench/console/package.json names the same versions, for their types. -->
+    <htm.version>3.1.1</htm.version>
+    <preact.version>10.28.0</preact.version>
+    <uplot.version>1.6.30</uplot.version>
+
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
@@ -64,7 +69,6 @@
     <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
-    <!-- Only where a test builds projects of others. -->
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>

@@ -15,6 +15,7 @@
 
   <properties>
     <main.class>io.tenure.server.cli.Main</main.class>
+    <console.vendor>${project.build.outputDirectory}/io/tenure/api/http/console/vendor</console.vendor>
     <!-- The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's work. -->
     <slow.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
   </properties>
@@ -118,6 +119,55 @@
 
   <build>
     <plugins>
+      <!-- Only the files that the console loads go into the jar, each library with its license. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>console-libraries</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>preact</artifactId>
+                  <version>${preact.version}</version>
+                  <includes>**/LICENSE,**/dist/preact.umd.js,**/dist/hooks.umd.js</includes>
+                  <outputDirectory>${console.vendor}/preact</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.mvnpm</groupId>
+                  <artifactId>htm</artifactId>
+                  <version>${htm.version}</version>
+                  <includes>**/LICENSE,**/dist/htm.umd.js</includes>
+                  <outputDirectory>${console.vendor}/htm</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>uplot</artifactId>
+                  <version>${uplot.version}</version>
+                  <includes>**/LICENSE,**/dist/uPlot.iife.min.js,**/dist/uPlot.min.css</includes>
+                  <outputDirectory>${console.vendor}/uplot</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -361,7 +361,9 @@ for id in "${ids[@]}"; do
 done
 redis_cli=redis-cli
 curl="curl "
+scheme=http
 if [ "$secure" = yes ]; then
+  scheme=https
   redis_cli="redis-cli --tls $certificate_options"
   curl="curl $certificate_options https://"
   say "The cluster is secured. Set the credentials of root in each shell that runs a client."
@@ -374,7 +376,10 @@ if [ -n "$address" ]; then
   say "With Redis clients:  $redis_cli ${host#-h 127.0.0.1 }-p ${address##*:} set name1 Sam"
 fi
 address="$(listener http.port)"
-if [ -n "$address" ]; then say "Over HTTP:           $curl$address/keys/name1"; fi
+if [ -n "$address" ]; then
+  say "Over HTTP:           $curl$address/keys/name1"
+  say "In a browser:        $scheme://$address/ui/"
+fi
 
 if [ "$detach" = yes ]; then
   settled=yes

@@ -72,7 +72,10 @@ final class ReadmeIT {
                 checkQuickStart(shell);
                 assertThat(shell.output())
                         .containsPattern("up.sh: warning: node 1: .*" + taken.getLocalPort() + ".*redis.clusterPort")
-                        .contains("redis-cli -p 7260 set name1 Sam", "curl 127.0.0.1:7280/keys/name1");
+                        .contains(
+                                "redis-cli -p 7260 set name1 Sam",
+                                "curl 127.0.0.1:7280/keys/name1",
+                                "http://127.0.0.1:7280/ui/");
                 checkOtherClients();
                 checkMetricsAreServed();
                 checkChangesOfTheRunningCluster(copy, java);

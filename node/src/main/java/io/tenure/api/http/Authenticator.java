@@ -68,7 +68,7 @@ final class Authenticator {
         Route route = Route.of(request);
         Optional<ReplicaBridge> node = observed.serving();
         Access access = node.map(ReplicaBridge::access).orElse(Access.WITHOUT_USERS);
-        if (route.isHealthCheck() || (route == Route.METRICS && observed.hasOpenMetrics())) {
+        if (route.isHealthCheck() || route == Route.CONSOLE || (route == Route.METRICS && observed.hasOpenMetrics())) {
             if (isStranger() && access.refusal(security.identity(), IDENTITY) == null) {
                 accept(access, security.identity());
             }

@@ -37,6 +37,7 @@ record Request(
         boolean keepsAlive,
         ByteString body) {
     private static final List<String> USED_HEADERS = List.of(
+            "Accept",
             "If-Match",
             "If-None-Match",
             "Content-Range",

@@ -31,6 +31,7 @@ enum Route {
     WHO_AM_I("/whoami"),
     USERS("/users"),
     OPEN_API("/openapi.json"),
+    CONSOLE("/ui/"),
     /** Any other path. */
     UNKNOWN("(unknown path)");
 
@@ -52,6 +53,9 @@ enum Route {
     static Route of(Request request) {
         if (request.path().startsWith(KEY_PREFIX)) {
             return KEY;
+        }
+        if (ConsoleRoute.matches(request)) {
+            return CONSOLE;
         }
         for (Route route : ALL) {
             if (route.path.equals(request.path())) {
@@ -94,7 +98,7 @@ enum Route {
      */
     Needs needs(Request request) {
         return switch (this) {
-            case INDEX, UNKNOWN, LIVE, READY, LEADER -> Needs.of(Privilege.IDENTITY);
+            case INDEX, UNKNOWN, LIVE, READY, LEADER, CONSOLE -> Needs.of(Privilege.IDENTITY);
             case METRICS, STATUS -> Needs.of(Privilege.MONITOR);
             case WHO_AM_I, OPEN_API -> Needs.of(Privilege.IDENTITY);
             // Its keys are in the body. The forwarder checks them.

@@ -78,7 +78,7 @@ final class Routes {
                     client.calls().caller(),
                     servingKeys(request, client.calls()).cluster());
         }
-        if (request.isWrite() || route == Route.KEY) {
+        if (request.isWrite() || route == Route.KEY || route == Route.CONSOLE) {
             return serve(route, request, client);
         }
         Response instead = new Preconditions(request).insteadOfUntagged();
@@ -120,6 +120,7 @@ final class Routes {
                 CompletableFuture.completedFuture(
                         UserRoutes.list(servingKeys(request, calls), request, calls.caller()));
             case OPEN_API -> CompletableFuture.completedFuture(openApi);
+            case CONSOLE -> CompletableFuture.completedFuture(ConsoleRoute.serve(request));
             case INDEX ->
                 CompletableFuture.completedFuture(
                         Response.text(HttpResponseStatus.OK, "Tenure: " + Route.PATHS + "\n"));

@@ -187,6 +187,8 @@ public final class DemoCommand implements Callable<Integer> {
         out.println("  " + kv + " set greeting hello");
         out.println("  " + redisCli + " -p " + ports.port(Use.REDIS, 0) + " get greeting");
         out.println("  " + curl + ports.address(Use.HTTP, 0) + "/keys/greeting");
+        out.println("\nOpen the console in a browser: " + (isSecured ? "https://" : "http://")
+                + ports.address(Use.HTTP, 0) + "/ui/");
         out.println("\nTo see a failover, kill a node by its PID. To restart node 0, for example, run:");
         out.println("  " + restartCommand(0, directory));
         out.println("\nThe cluster is ready. Press Ctrl-C to stop it.");

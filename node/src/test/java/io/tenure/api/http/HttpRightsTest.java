@@ -76,7 +76,7 @@ final class HttpRightsTest {
     /** The switch has no default, so a new route does not compile until it is walked. */
     private static List<Use> uses(Route route) {
         return switch (route) {
-            case LIVE, READY, LEADER -> reads(Need.NOTHING, route.path());
+            case LIVE, READY, LEADER, CONSOLE -> reads(Need.NOTHING, route.path());
             case INDEX -> reads(Need.IDENTITY, "/");
             case UNKNOWN ->
                 List.of(new Use(Need.IDENTITY, "GET /livez/../keys/app/k"), new Use(Need.IDENTITY, "OPTIONS *"));

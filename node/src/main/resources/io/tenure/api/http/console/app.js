@@ -1,0 +1,38 @@
+// The entry point. It finds out who the user is, and then shows the sign-in form or the console.
+import { forgetToken, get, hasStatus, hasToken, sessionEvents } from "./api.js";
+import { html, render, useLayoutEffect, useState } from "./libraries.js";
+import { Loaded } from "./parts/loaded.js";
+import { usePoll } from "./poll.js";
+import { Shell } from "./shell.js";
+import { SignIn } from "./views/sign-in.js";
+
+/** Rights change seldom, and the node checks them with each request anyway. */
+const IDENTITY_PAUSE_MILLIS = 10_000;
+
+/** @param {{onSignOut: () => void}} props */
+function Session({ onSignOut }) {
+  /** @type {import("./poll.js").Polled<Api.Identity>} */
+  const identity = usePoll((signal) => get("/whoami", signal), IDENTITY_PAUSE_MILLIS);
+  if (identity.data) return html`<${Shell} identity=${identity} onSignOut=${hasToken() ? onSignOut : undefined} />`;
+  return html`<main class="gate"><${Loaded} polled=${hasStatus(identity.error, 401) ? {} : identity} /></main>`;
+}
+
+function App() {
+  const [signedOut, setSignedOut] = useState(/** @type {{message?: string} | undefined} */ (undefined));
+  /** @param {string} [message] */
+  function signOut(message) {
+    forgetToken();
+    setSignedOut((old) => old ?? { message });
+  }
+  // A layout effect runs before the first request can fail.
+  useLayoutEffect(() => {
+    const onUnauthorized = () => signOut(hasToken() ? "Your token is no longer valid. Sign in with another one." : undefined);
+    sessionEvents.addEventListener("unauthorized", onUnauthorized);
+    return () => sessionEvents.removeEventListener("unauthorized", onUnauthorized);
+  }, []);
+  return signedOut
+    ? html`<${SignIn} message=${signedOut.message} onSignedIn=${() => setSignedOut(undefined)} />`
+    : html`<${Session} onSignOut=${() => signOut()} />`;
+}
+
+render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById("app")));

@@ -1,0 +1,84 @@
+import { count, plural, sentence } from "../format.js";
+import { html, useMemo, useRef, useState } from "../libraries.js";
+import { Empty, Notice, Panel } from "../parts/basics.js";
+import { Loaded } from "../parts/loaded.js";
+import { usePoll } from "../poll.js";
+import { toEscaped } from "./bytes.js";
+import { NO_REVISION, pageLoader, previousStart } from "./store.js";
+import { KeyName, previewOf } from "./value.js";
+
+/** @typedef {import("./bytes.js").Bytes} Bytes */
+/** @typedef {(changes: Partial<import("../views/keys.js").Selection>) => string} LinkWith */
+
+/** One page of keys, which follows changes until the user pauses it. @param {{prefix: Bytes, start?: Bytes, selected?: Bytes, linkWith: LinkWith}} props */
+export function KeyList({ prefix, start, selected, linkWith }) {
+  const [isLive, setLive] = useState(true);
+  const [pagingError, setPagingError] = useState(/** @type {Error | undefined} */ (undefined));
+  const load = useMemo(() => pageLoader(prefix, start), [prefix, start]);
+  const page = usePoll(load, isLive ? 1000 : Infinity, load);
+  const { rows = [], remaining = 0 } = page.data ?? {};
+
+  /** @param {Bytes | undefined} newStart */
+  function goTo(newStart) {
+    setPagingError(undefined);
+    location.assign(linkWith({ start: newStart }));
+  }
+  const actions = html`
+    <div class="actions">
+      <button class="small live" aria-pressed=${isLive && !page.error} onClick=${() => setLive(!isLive)}>${isLive ? "Live" : "Paused"}</button>
+      <button class="small" aria-disabled=${start === undefined} onClick=${() => start !== undefined && previousStart(prefix, start).then(goTo, setPagingError)}>
+        Previous
+      </button>
+      <button class="small" aria-disabled=${remaining <= rows.length} onClick=${() => remaining > rows.length && goTo(`${rows.at(-1)?.key}\0`)}>Next</button>
+    </div>
+  `;
+  const title = !page.data ? "Keys" : plural(remaining, start === undefined ? "key" : "more key");
+  return html`
+    <${Panel} title=${title} actions=${actions}>
+      ${pagingError && html`<${Notice} tone="bad" title="The previous page could not be found.">${sentence(pagingError.message)}<//>`}
+      <${Loaded} polled=${page}>
+        ${() =>
+          rows.length > 0
+            ? html`<${Rows} rows=${rows} selected=${selected} linkWith=${linkWith} />`
+            : html`<${Empty} icon="keys" title=${start !== undefined ? "There are no more keys" : prefix ? "No key has this prefix" : "There are no keys yet"}>
+                ${prefix ? html`Keys that start with <code>${toEscaped(prefix)}</code> appear` : "Keys appear"} here as soon as they are written.
+              <//>`}
+      <//>
+    <//>
+  `;
+}
+
+/** @param {{rows: import("./store.js").Row[], selected?: Bytes, linkWith: LinkWith}} props */
+function Rows({ rows, selected, linkWith }) {
+  const newestAtFirst = useRef(Math.max(...rows.map(({ revision }) => revision)));
+  return html`
+    <table class="keys" aria-label="Keys" onKeyDown=${moveFocus}>
+      <thead>
+        <tr><th>Key</th><th>Value</th><th class="number">Revision</th></tr>
+      </thead>
+      <tbody>
+        ${rows.map(
+          ({ key, revision, preview }) => html`
+            <tr key=${key} class=${key === selected ? "selected" : ""}>
+              <th scope="row"><a href=${linkWith({ key })} aria-current=${key === selected}><${KeyName} name=${key} /></a></th>
+              <td class=${preview && preview.revision >= revision ? "preview" : "preview old"}>${preview ? previewOf(preview.value) : "…"}</td>
+              <td class="number">
+                <span key=${revision} class=${revision > newestAtFirst.current ? "changed" : ""}>${count(revision === NO_REVISION ? null : revision)}</span>
+              </td>
+            </tr>
+          `,
+        )}
+      </tbody>
+    </table>
+  `;
+}
+
+/** The arrow keys move between the rows. @param {KeyboardEvent} event */
+function moveFocus(event) {
+  const row = /** @type {Element} */ (event.target).closest("tr");
+  const neighbor = event.key === "ArrowDown" ? row?.nextElementSibling : event.key === "ArrowUp" ? row?.previousElementSibling : undefined;
+  if (neighbor) {
+    event.preventDefault();
+    neighbor.querySelector("a")?.focus();
+  }
+}

@@ -1,0 +1,45 @@
+// Shows keys and values. Whatever they contain, they are only ever text.
+import { size } from "../format.js";
+import { html, useMemo } from "../libraries.js";
+import { hex, toArray, toEscaped } from "./bytes.js";
+import { readable } from "./notations.js";
+
+/** @typedef {import("./bytes.js").Bytes} Bytes */
+
+/** Laying out more than this makes the page sluggish. */
+const SHOWN_CHARACTERS_MAX = 64 << 10;
+const SHOWN_BINARY_BYTES_MAX = 4 << 10;
+
+/** @param {{name: Bytes}} props */
+export const KeyName = ({ name }) => (name ? html`<bdi class="key-name">${toEscaped(name)}</bdi>` : html`<em class="muted">The empty key</em>`);
+
+/** The start of a value, on one line. @param {Bytes} bytes */
+export const previewOf = (bytes) => (bytes ? toEscaped(bytes, "\t\r\n").replace(/\s+/g, " ") : html`<em>Empty</em>`);
+
+/** Shows a value as text, or as a hex dump if it is binary. @param {{value: Bytes}} props */
+export function Value({ value }) {
+  const text = useMemo(() => readable(value), [value]);
+  if (!value) return html`<pre class="value"><em class="muted">The value is empty.</em></pre>`;
+  const isCut = text === undefined ? value.length > SHOWN_BINARY_BYTES_MAX : text.length > SHOWN_CHARACTERS_MAX;
+  return html`
+    <pre class=${text === undefined ? "value dump" : "value"} tabindex="0">${text?.slice(0, SHOWN_CHARACTERS_MAX) ?? hexDump(value)}</pre>
+    ${isCut && html`<p class="hint">This is only the start of the ${size(value.length)}.</p>`}
+  `;
+}
+
+/** @param {Bytes} bytes */
+function hexDump(bytes) {
+  const lines = bytes.slice(0, SHOWN_BINARY_BYTES_MAX).match(/.{1,8}/gs) ?? [];
+  return lines
+    .map((line, index) => `${(index * 8).toString(16).padStart(4, "0")}  ${[...line].map(hex).join(" ").padEnd(23)}  ${line.replace(/[^ -~]/g, "·")}`)
+    .join("\n");
+}
+
+/** @param {Bytes} key @param {Bytes} value */
+export function download(key, value) {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([toArray(value)], { type: "application/octet-stream" }));
+  link.download = key.replace(/[^\w-]+/g, "_").slice(-100) || "value";
+  link.click();
+  URL.revokeObjectURL(link.href);
+}

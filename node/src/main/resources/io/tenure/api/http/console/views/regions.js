@@ -1,0 +1,170 @@
+import { get } from "../api.js";
+import { UNKNOWN, duration } from "../format.js";
+import { html, useState } from "../libraries.js";
+import { Badge, Choice, Empty, Heading, NodeName, Panel, Table } from "../parts/basics.js";
+import { Loaded } from "../parts/loaded.js";
+import { usePoll } from "../poll.js";
+
+/** @typedef {{leader: number, readLeases: number[]}} Setup */
+
+/** Smaller differences are noise of the measurement. */
+const DIFFERENCE_MILLIS_MIN = 1;
+
+export function Regions() {
+  const [setup, setSetup] = useState(/** @type {Setup | undefined} */ (undefined));
+  const query = setup ? `?leader=${setup.leader}&readLeases=${setup.readLeases.join(",")}` : "";
+  /** @type {import("../poll.js").Polled<Api.Regions>} */
+  const regions = usePoll((signal) => get(`/cluster/regions${query}`, signal), 3000);
+  /** @param {Setup | undefined} chosen */
+  function choose(chosen) {
+    setSetup(chosen);
+    regions.refresh();
+  }
+  return html`
+    <${Heading} title="Regions" about="What distance costs. The figures are network time alone, without disks and queues." />
+    <${Loaded} polled=${regions}>
+      ${(/** @type {Api.Regions} */ data) => html`
+        <div class="columns">
+          <${RoundTrips} regions=${data} />
+          <${Candidates} regions=${data} />
+        </div>
+        <${Costs} regions=${data} setup=${setup} onChoose=${choose} />
+      `}
+    <//>
+  `;
+}
+
+/** @param {{regions: Api.Regions}} props */
+function RoundTrips({ regions: { members, roundTrips } }) {
+  const longestMillis = Math.max(20, ...roundTrips.map(({ millis }) => millis ?? 0));
+  /** @param {number} from @param {number} to */
+  function cell(from, to) {
+    if (from === to) return html`<td></td>`;
+    const millis = roundTrips.find((trip) => trip.from === from && trip.to === to)?.millis;
+    return millis == null
+      ? html`<td class="muted">No response</td>`
+      : html`<td class="heat" style=${{ "--heat": `${6 + (millis / longestMillis) * 34}%` }}>${duration(millis)}</td>`;
+  }
+  return html`
+    <${Panel} title="Round trips" about="The shortest recent ping from each row to each column.">
+      <div class="matrix">
+        <${Table} label="Round trips">
+          <thead>
+            <tr><td></td>${members.map((member) => html`<th scope="col"><${NodeName} ...${member} /></th>`)}</tr>
+          </thead>
+          <tbody>
+            ${members.map((from) => html`<tr><th scope="row"><${NodeName} ...${from} /></th>${members.map((to) => cell(from.node, to.node))}</tr>`)}
+          </tbody>
+        <//>
+      </div>
+    <//>
+  `;
+}
+
+/** @param {{regions: Api.Regions}} props */
+function Candidates({ regions: { members, placement, current } }) {
+  if (!placement) {
+    const waiting = html`<${Empty} icon="regions" title="There is no estimate yet">A new leader needs a few seconds to gather it.<//>`;
+    return html`<${Panel} title="Each member as leader">${current ? waiting : html`<${NeedsLeader} />`}<//>`;
+  }
+  const load = placement.reads + placement.writes > 0 ? "your clients' recent requests" : "equal load near each member";
+  return html`
+    <${Panel} title="Each member as leader" about="The mean latency for ${load}.">
+      <${Table} label="Each member as leader">
+        <thead>
+          <tr><th>Leader</th><td></td><th class="number">Read</th><th class="number">Write</th></tr>
+        </thead>
+        <tbody>
+          ${placement.candidates.map(
+            (each) => html`
+              <tr>
+                <th scope="row"><${NodeName} node=${each.node} region=${members.find(({ node }) => node === each.node)?.region} /></th>
+                <td>${each.node === current?.leader ? html`<${Badge} tone="accent">Leader<//>` : !each.fit && html`<${Badge} tone="warn">Not ready<//>`}</td>
+                <td class="number">${duration(each.readMeanMillis)}<small>p99 ${duration(each.readP99Millis)}</small></td>
+                <td class="number">${duration(each.writeMeanMillis)}<small>p99 ${duration(each.writeP99Millis)}</small></td>
+              </tr>
+            `,
+          )}
+        </tbody>
+      <//>
+    <//>
+  `;
+}
+
+const NeedsLeader = () => html`<${Empty} icon="regions" title="There is no leader">The estimates return when one is elected.<//>`;
+
+/** @param {{regions: Api.Regions, setup?: Setup, onChoose: (setup: Setup | undefined) => void}} props */
+function Costs({ regions: { members, current, requested }, setup, onChoose }) {
+  const title = "What each region pays";
+  if (!current) return html`<${Panel} title=${title}><${NeedsLeader} /><//>`;
+  const { leader, readLeases } = setup ?? current;
+  const voters = members.filter(({ voter }) => voter).map(({ node }) => node);
+  const commands = commandsFor({ leader, readLeases }, current, voters);
+  const other = commands.length > 0 ? requested : undefined;
+  /** @param {number} node */
+  const toggle = (node) => onChoose({ leader, readLeases: voters.filter((each) => readLeases.includes(each) !== (each === node)) });
+  return html`
+    <${Panel}
+      title=${title}
+      about="The latency for a client next to each member. Try another leader or other read leases; this changes nothing in the cluster."
+      actions=${setup && html`<button class="small" onClick=${() => onChoose(undefined)}>Reset</button>`}
+    >
+      <div class="controls">
+        <div>
+          <span>Leader</span>
+          <${Choice}
+            label="Leader"
+            choices=${voters.map((node) => [node, `Node ${node}`])}
+            value=${leader}
+            onChange=${(/** @type {number} */ node) => onChoose({ leader: node, readLeases })}
+          />
+        </div>
+        <div>
+          <span>Read leases</span>
+          <div class="choice" role="group" aria-label="Read leases">
+            ${voters.map((node) => html`<button aria-pressed=${readLeases.includes(node)} onClick=${() => toggle(node)}>Node ${node}</button>`)}
+          </div>
+        </div>
+      </div>
+      <${Table} label=${title}>
+        <thead>
+          <tr>
+            <th>Client near</th>
+            ${["Read", "Write"].map((name) => html`<th class="number">${name} now</th>${other && html`<th class="number">${name} after</th>`}`)}
+          </tr>
+        </thead>
+        <tbody>${current.costs.map((now) => html`<${CostRow} now=${now} other=${other} />`)}</tbody>
+      <//>
+      ${commands.length > 0 && html`<div class="padded stack"><p class="hint">To make this change, run:</p><pre>${commands.join("\n")}</pre></div>`}
+    <//>
+  `;
+}
+
+/** @param {Setup} wanted @param {Setup} current @param {number[]} voters */
+function commandsFor(wanted, current, voters) {
+  return [
+    ...(wanted.leader === current.leader ? [] : [`kv transfer ${wanted.leader}`]),
+    ...voters
+      .filter((node) => wanted.readLeases.includes(node) !== current.readLeases.includes(node))
+      .map((node) => `kv members update ${node} --read-lease ${wanted.readLeases.includes(node) ? "on" : "off"}`),
+  ];
+}
+
+/** @param {{now: Api.Scenario["costs"][number], other?: Api.Scenario}} props */
+function CostRow({ now, other }) {
+  const after = other?.costs.find(({ node }) => node === now.node);
+  /** @param {number | null | undefined} millis */
+  const cost = (millis) => (millis === 0 ? "Local" : duration(millis));
+  /** @param {"readMillis" | "writeMillis"} field */
+  function cells(field) {
+    const difference = (after?.[field] ?? NaN) - (now[field] ?? NaN);
+    const change =
+      Math.abs(difference) >= DIFFERENCE_MILLIS_MIN &&
+      html`<${Badge} tone=${difference < 0 ? "good" : "warn"}>${difference < 0 ? "−" : "+"}${duration(Math.abs(difference))}<//> `;
+    return html`
+      <td class="number">${cost(now[field])}</td>
+      ${other && html`<td class="number">${change} <strong>${after ? cost(after[field]) : UNKNOWN}</strong></td>`}
+    `;
+  }
+  return html`<tr><th scope="row"><${NodeName} node=${now.node} region=${now.region} /></th>${cells("readMillis")}${cells("writeMillis")}</tr>`;
+}
