@@ -1,0 +1,258 @@
+// The console against an open cluster of three. The tests run in order: the first needs the old format, and the last ones kill nodes.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, before, describe, test } from "node:test";
+import { click, launchBrowser, openView, sees, withPage } from "./browser.js";
+import { Cluster, until } from "./cluster.js";
+
+const KEY_COUNT = Number(process.env.CONSOLE_KEYS ?? 50_000);
+const CONFLICT = /status of 409 .*\/txn|status of 404 .*\/ttl/;
+const OUTAGE = /ERR_CONNECTION|ERR_EMPTY_RESPONSE|ERR_SOCKET|status of 503/;
+
+const cluster = new Cluster();
+let browser;
+
+const atNode = (id, place, use, failedRequests) => withPage(browser, `${cluster.url(id)}/ui/#/${place}`, use, failedRequests);
+const atKeys = (parameters, use, failedRequests) => atNode(0, `keys?${new URLSearchParams(parameters)}`, use, failedRequests);
+const details = (page) => page.getByRole("region", { name: "Selected key" });
+const dialog = (page) => page.getByRole("dialog");
+const editor = (page) => dialog(page).getByRole("textbox", { name: "Value" });
+const keyLinks = (page) => page.getByRole("table", { name: "Keys" }).getByRole("link");
+const valueOf = async (key) => (await cluster.get(key)).value?.toString();
+
+async function confirm(page, action) {
+  await click(dialog(page), action);
+  await dialog(page).waitFor({ state: "detached" });
+}
+
+describe("an open cluster", () => {
+  before(async () => {
+    await Promise.all([cluster.start(), launchBrowser().then((launched) => (browser = launched))]);
+  });
+  after(() => Promise.all([cluster.stop(), browser?.close()]));
+
+  test("a key can be viewed before the format upgrade, and edited", async () => {
+    await cluster.kv("set", "name1", "Sam");
+    await atKeys({ key: "name1" }, async (page) => {
+      await sees(details(page), "Sam");
+      assert.equal((await cluster.call(0, "GET", "/keys/name1")).revision, -1, "viewing must not trigger the upgrade");
+      await click(page, "Edit");
+      await editor(page).fill("Drake");
+      await confirm(page, "Save");
+      await sees(page.getByRole("table"), "Drake");
+    });
+  });
+
+  test("the bare address leads to a healthy overview, and every view has its data", async () => {
+    const leader = await cluster.leader();
+    await withPage(browser, cluster.url(0), async (page) => {
+      await sees(page.getByRole("banner"), "Healthy");
+      await sees(page.getByRole("article", { name: `Node ${leader}` }), /^Leader$/);
+      await sees(page.getByRole("article", { name: `Node ${leader}` }), /iB free$/);
+      await page.getByRole("region", { name: "Write latency" }).locator("canvas").waitFor();
+      await openView(page, "Regions");
+      await sees(page.getByRole("table", { name: "Round trips" }), /\d ms/);
+      await click(page.getByRole("group", { name: "Leader" }), `Node ${(leader + 1) % 3}`);
+      await sees(page, `kv transfer ${(leader + 1) % 3}`);
+      await sees(page, "Write after");
+      await openView(page, "Slow writes");
+      await sees(page.getByRole("table", { name: "Slow writes" }), `Node ${leader}`);
+      await openView(page, "Members");
+      await sees(page, "This cluster is not secured");
+    });
+  });
+
+  test("an edit keeps the TTL, and a conflict shows the other value and changes nothing", async () => {
+    await cluster.set("edit/a", "first", { ttlMillis: 3_600_000 });
+    await atKeys({ prefix: "edit/", key: "edit/a" }, async (page) => {
+      await click(page, "Edit");
+      await editor(page).fill("mine");
+      await cluster.set("edit/a", "theirs", { keepTtl: true });
+      // The page has seen the new revision, but the editor must still expect the one that it was opened with.
+      await sees(details(page).locator("pre"), "theirs");
+      await click(dialog(page), "Save");
+      await sees(dialog(page).getByRole("alert"), "Conflict");
+      await sees(dialog(page).getByRole("alert"), "theirs");
+      assert.equal(await valueOf("edit/a"), "theirs");
+      await confirm(page, "Overwrite");
+      assert.equal(await valueOf("edit/a"), "mine");
+      assert.ok((await cluster.get("edit/a")).ttlMillis > 3_000_000);
+
+      await click(page, "History");
+      await sees(details(page), "first");
+      assert.deepEqual(await details(page).locator("pre").allTextContents(), ["mine", "theirs", "first"]);
+    }, CONFLICT);
+  });
+
+  test("creating, changing the TTL and deleting check the revision too", async () => {
+    await cluster.set("new/taken", "old");
+    await atKeys({ prefix: "new/" }, async (page) => {
+      await click(page, "New key");
+      await dialog(page).getByLabel("Key").fill("new/taken");
+      await editor(page).fill("fresh");
+      await dialog(page).getByLabel("TTL").fill("600");
+      await click(dialog(page), "Create");
+      await sees(dialog(page), "this key already exists");
+      await dialog(page).getByLabel("Key").fill("new/free");
+      await confirm(page, "Create");
+      assert.equal(await valueOf("new/taken"), "old");
+      assert.ok((await cluster.get("new/free")).ttlMillis > 500_000);
+
+      await click(page, "Change TTL");
+      await dialog(page).getByLabel("TTL").fill("");
+      await confirm(page, "Save");
+      assert.equal((await cluster.get("new/free")).ttlMillis, null);
+
+      await click(page, "Delete");
+      await cluster.set("new/free", "changed");
+      await click(dialog(page), "Delete");
+      await sees(dialog(page), "Conflict");
+      assert.equal(await valueOf("new/free"), "changed");
+      await confirm(page, "Delete anyway");
+      await sees(details(page), "This key does not exist");
+      await keyLinks(page).filter({ hasText: "new/free" }).waitFor({ state: "detached" });
+    }, CONFLICT);
+  });
+
+  test("markup in a key and a value stays text", async () => {
+    const markup = `<img src=x onerror="alert(1)"><script>alert(2)</script></textarea></pre><b>&amp;\${1}`;
+    await cluster.set(`markup/${markup}`, markup);
+    await atKeys({ prefix: "markup/" }, async (page) => {
+      await keyLinks(page).click();
+      assert.equal(await details(page).locator("pre").textContent(), markup);
+      assert.equal(await details(page).getByRole("heading").textContent(), `markup/${markup}`);
+      await click(page, "Edit");
+      assert.equal(await editor(page).inputValue(), markup);
+      assert.equal(await page.locator("main :is(img, script, b)").count(), 0);
+    });
+  });
+
+  test("editing alters no other byte of a value, and reaches keys that a URL cannot name", async () => {
+    const cases = [
+      ["..", "..", "one\r\ntwo\r\n"],
+      ["a//b/../c", "a//b/../c", "\ufeff\none\r\ntwo\nthree\r"],
+      ["%41?x=1#y &+", "%41?x=1#y &+", Buffer.from([0, 255, 0xc3, 13, 10, 92, 120, 52, 49])],
+      [Buffer.from([0x21, 255, 10]), "!\\xff\\x0a", "\ufeff é\\x41 "],
+    ];
+    for (const [key, , value] of cases) await cluster.set(key, value);
+    await atKeys({}, async (page) => {
+      for (const [key, shown, value] of cases) {
+        await page.getByRole("link", { name: shown, exact: true }).click();
+        await sees(details(page).getByRole("heading"), shown);
+        await click(page, "Edit");
+        await editor(page).press("Control+End");
+        await editor(page).press("Z");
+        await confirm(page, "Save");
+        assert.deepEqual((await cluster.get(key)).value, Buffer.concat([Buffer.from(value), Buffer.from("Z")]));
+      }
+    });
+  });
+
+  test("a binary file of the largest size is stored and downloaded unchanged", async () => {
+    const buffer = Buffer.from(Array.from({ length: 1 << 20 }, (_, index) => (index * 7) % 256));
+    await atKeys({ prefix: "file" }, async (page) => {
+      await click(page, "New key");
+      await dialog(page).getByLabel("Load a file").setInputFiles({ name: "file", mimeType: "application/octet-stream", buffer });
+      await sees(dialog(page), "1 MiB");
+      await confirm(page, "Create");
+      const [download] = await Promise.all([page.waitForEvent("download"), click(page, "Download")]);
+      assert.ok(readFileSync(await download.path()).equals(buffer));
+    });
+  });
+
+  test("many keys do not slow it down", async (context) => {
+    const name = (index) => `many/${String(index).padStart(7, "0")}`;
+    for (let first = 0; first < KEY_COUNT; first += 1000) {
+      const length = Math.min(1000, KEY_COUNT - first);
+      await cluster.transact(...Array.from({ length }, (_, index) => ({ op: "set", key: name(first + index), value: "v" })));
+    }
+    await atKeys({ prefix: "many/" }, async (page) => {
+      const startsAt = (index) => keyLinks(page).first().filter({ hasText: name(index) }).waitFor();
+      await sees(page, `${KEY_COUNT.toLocaleString("en")} keys`);
+      for (const [button, index] of [["Next", 50], ["Next", 100], ["Previous", 50], ["Previous", 0]]) {
+        await click(page, button);
+        await startsAt(index);
+        assert.equal(await keyLinks(page).count(), 50);
+      }
+      await page.keyboard.press("/");
+      await page.keyboard.type(name(KEY_COUNT - 1));
+      await startsAt(KEY_COUNT - 1);
+
+      const requests = await page.evaluate(() => performance.getEntriesByType("resource").filter(({ name }) => name.includes("/keys?")).map((each) => each.toJSON()));
+      const millis = requests.map(({ duration }) => duration).sort((a, b) => a - b);
+      const median = millis[millis.length >> 1];
+      context.diagnostic(`${KEY_COUNT} keys: ${millis.length} requests, median ${median.toFixed(1)} ms, longest ${millis.at(-1).toFixed(1)} ms`);
+      assert.ok(median < 250, `a page took ${median} ms`);
+      assert.ok(requests.every(({ decodedBodySize }) => decodedBodySize < 8192), "a response was larger than one page of keys");
+    });
+  });
+
+  test("a hidden tab sends no requests, and resumes when it is shown", async () => {
+    await atKeys({ prefix: "hidden/" }, async (page) => {
+      await sees(page, "No key has this prefix");
+      const setHidden = (value) =>
+        page.evaluate((hidden) => {
+          Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+          document.dispatchEvent(new Event("visibilitychange"));
+        }, value);
+      await setHidden(true);
+      const requests = await page.evaluate(async () => {
+        const [sent, { fetch }] = [[], window];
+        window.fetch = (url, options) => (sent.push(url), fetch(url, options));
+        // The list polls once a second, so it is due before this timer.
+        await new Promise((resolve) => setTimeout(resolve, 1500));
+        return sent.filter((url) => url.includes("keysOnly"));
+      });
+      assert.deepEqual(requests, []);
+      await cluster.set("hidden/a", "1");
+      await setHidden(false);
+      await sees(page, "hidden/a");
+    });
+  });
+
+  test("leadership moves only after the confirmation", async () => {
+    const leader = await cluster.leader();
+    const target = (leader + 1) % 3;
+    await atNode(0, "members", async (page) => {
+      const row = page.getByRole("row", { name: `Node ${target}` });
+      await click(row, "Make leader");
+      await confirm(page, "Cancel");
+      assert.equal(await cluster.leader(), leader);
+      await click(row, "Make leader");
+      await confirm(page, "Transfer leadership");
+      await sees(page, `Node ${target} now leads`);
+      assert.equal(await cluster.leader(), target);
+    });
+  });
+
+  test("when the leader is killed, the page shows the new one and why", async () => {
+    const killed = await cluster.leader();
+    await atNode((killed + 1) % 3, "overview", async (page) => {
+      await sees(page, `Node ${killed} leads`);
+      await cluster.kill(killed);
+      const leader = await cluster.leader();
+      await sees(page, `Node ${leader} leads`);
+      await sees(page.getByRole("article", { name: `Node ${killed}` }), "Unreachable");
+      await sees(page.getByRole("region", { name: "Health" }).getByRole("listitem"), `Node ${killed}`);
+      await openView(page, "Timeline");
+      const latest = page.getByRole("table", { name: "Changes of leader" }).locator("tbody tr").first();
+      await latest.filter({ hasText: new RegExp(`Node ${leader}.*Connection lost.*node ${killed}.*\\d m?s`) }).waitFor();
+    });
+  });
+
+  test("it explains a lost majority, marks its data as old while its own node is down, and recovers", async () => {
+    const [own, other] = cluster.nodes.filter((node) => node.process).map(({ id }) => id);
+    await atNode(own, "overview", async (page) => {
+      await cluster.kill(other);
+      await sees(page.getByRole("banner"), "Unavailable");
+      await sees(page.getByRole("region", { name: "Health" }), /majority/);
+      await cluster.kill(own);
+      await sees(page.getByRole("alert"), /does not respond.*What you see is old/);
+      await sees(page, "Last known state");
+      assert.equal(await page.getByRole("article").count(), 3);
+      await cluster.launch(own, other);
+      await sees(page.getByRole("banner"), "Degraded");
+      await until("the notice to go", async () => (await page.getByRole("alert").count()) === 0);
+    }, OUTAGE);
+  });
+});
