@@ -78,7 +78,7 @@ final class HttpApiTest {
         described.removeIf(entry -> entry.startsWith("parameters "));
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(Stream.of(Route.values())
-                        .filter(route -> route != Route.UNKNOWN)
+                        .filter(route -> route != Route.UNKNOWN && route != Route.CONSOLE)
                         .flatMap(route -> route.methods().stream()
                                 .filter(method -> !method.matches("HEAD|OPTIONS"))
                                 .map(method -> method.toLowerCase(Locale.ROOT) + " "
