@@ -299,13 +299,12 @@ final class HttpRightsTest {
     }
 
     @Test
-    void onlyHealthChecksRespondInPlaintext() throws IOException {
+    void onlyHealthChecksAndConsoleFilesRespondInPlaintext() throws IOException {
         int port = secured.cluster().httpPort(leader);
         for (Route route : Route.values()) {
             String response = RawHttp.exchange(port, head(uses(route).get(0).line(), null, ""));
-            assertThat(response)
-                    .as("%s", route)
-                    .contains(route.isHealthCheck() ? "HTTP/1.1 200" : "this node requires TLS");
+            boolean isOpen = route.isHealthCheck() || route == Route.CONSOLE;
+            assertThat(response).as("%s", route).contains(isOpen ? "HTTP/1.1 200" : "this node requires TLS");
         }
         assertThat(RawHttp.exchange(port, head("GET /keys", secured.token(Visitor.ADMIN), "")))
                 .startsWith("HTTP/1.1 401")
