@@ -28,7 +28,9 @@ final class Problems {
         checkLeader();
         cluster.members.members().forEach(this::checkMember);
         checkVersions();
-        found.sort(Comparator.comparing(problem -> !problem.isCritical()));
+        // The other nodes may report that they cannot reach a node, so that node's own problem comes before theirs.
+        found.sort(Comparator.comparing((Problem problem) -> !problem.isCritical())
+                .thenComparing(problem -> !problem.code().equals("unreachable")));
     }
 
     /** Critical problems come first. */

@@ -1,0 +1,27 @@
+package io.tenure.api.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.raft.Configuration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ProblemsTest {
+    @Test
+    void theSummaryNamesTheNodeThatIsDownAndNotThoseThatCannotReachIt() {
+        NodeStatus follower = NodeStatus.newBuilder()
+                .setRole("FOLLOWER")
+                .setLeaderId(0)
+                .setTrouble("can't connect to node 1")
+                .build();
+        Map<Integer, NodeStatus> statuses =
+                Map.of(0, follower.toBuilder().setRole("LEADER").build(), 2, follower);
+        Overview cluster =
+                new Overview("shop", 0, 0, Configuration.ofVoters(List.of(0, 1, 2)), statuses, Map.of(), List.of());
+
+        assertThat(new Problems(cluster).summary())
+                .startsWith("The cluster serves reads and writes, but node 1 is unreachable");
+    }
+}
