@@ -43,7 +43,6 @@ final class EventStream {
     private final Health health;
     private final Client client;
     private final KeySpan span;
-    private final boolean hasValues;
 
     /** Completes with null when the head of the response has been written. */
     private final CompletableFuture<Response> opened = new CompletableFuture<>();
@@ -54,25 +53,23 @@ final class EventStream {
     /** Of the last page of a listing, which the logic keeps until the keys before it have caught up. */
     private long pageBytes;
 
-    private EventStream(NodeView observed, Health health, Client client, KeySpan span, boolean hasValues) {
+    private EventStream(NodeView observed, Health health, Client client, KeySpan span) {
         this.observed = observed;
         this.health = health;
         this.client = client;
         this.span = span;
-        this.hasValues = hasValues;
         client.channel().closeFuture().addListener(closed -> logic = null);
     }
 
     /** Completes with null once the stream has begun; the connection belongs to the stream from then on. */
     static CompletableFuture<Response> open(NodeView observed, Health health, Request request, Client client) {
-        request.allow("key", "prefix", "start", "end", "after", "list", "keysOnly");
+        request.allow("key", "prefix", "start", "end", "after", "list");
         KeySpan span = request.span();
         Optional<Long> index = firstIndex(request);
-        boolean hasValues = !request.flag("keysOnly");
         if (request.method().equals(HttpMethod.HEAD)) {
             return CompletableFuture.completedFuture(response(ByteString.EMPTY));
         }
-        EventStream stream = new EventStream(observed, health, client, span, hasValues);
+        EventStream stream = new EventStream(observed, health, client, span);
         index.ifPresentOrElse(stream::beginAfter, stream::ask);
         return stream.opened;
     }
@@ -204,11 +201,11 @@ final class EventStream {
         send(event("event: " + (isNews ? "changes" : "progress") + "\nid: " + position + "\n", data), 0);
     }
 
-    private void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
+    private static void writeChanges(JsonGenerator json, List<KeyState> changes) throws IOException {
         json.writeArrayFieldStart("changes");
         for (KeyState change : changes) {
             json.writeStartObject();
-            Json.writeKey(json, change.getKey(), change.getVersion(), hasValues);
+            Json.writeKey(json, change.getKey(), change.getVersion(), true);
             if (!change.getVersion().hasValue()) {
                 json.writeBooleanField("deleted", true);
             }
