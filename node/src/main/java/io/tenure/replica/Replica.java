@@ -246,8 +246,8 @@ public final class Replica {
         return events.offer(event);
     }
 
-    /** Half of the queue is reserved for the results of disk tasks, which must not be dropped. */
-    private boolean offerOptional(Input event) {
+    /** Like {@link #offer}, but it leaves half of the queue to the results of disk tasks, which must not be dropped. */
+    public boolean offerOptional(Input event) {
         return events.hasRoomFor(RaftQueues.EVENTS_MAX / 2) && offer(event);
     }
 

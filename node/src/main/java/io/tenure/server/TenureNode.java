@@ -255,8 +255,8 @@ public final class TenureNode implements NodeProcess {
     @Override
     public void transferLeadership() {
         host.serving()
-                .ifPresent(open ->
-                        open.replica().offer(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE)));
+                .ifPresent(open -> open.replica()
+                        .offerOptional(new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, Long.MAX_VALUE)));
     }
 
     @Override
