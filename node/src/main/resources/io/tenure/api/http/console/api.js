@@ -25,8 +25,16 @@ export const hasStatus = (error, ...statuses) => error instanceof ApiError && st
 /** Whether the node did not respond. Status 502 comes from a proxy in front of it. @param {unknown} error */
 export const isUnreachable = (error) => Boolean(hasStatus(error, 0, 502));
 
-/** Whether a write that failed with this error may have been applied. @param {unknown} error */
-export const isOutcomeUnknown = (error) => Boolean(hasStatus(error, 0, 500, 502, 504));
+/**
+ * Whether a write that failed with this error may have been applied. A proxy may send 503 after it has passed the request on,
+ * so that status is a refusal only with the node's JSON body.
+ * @param {unknown} error
+ */
+export function isOutcomeUnknown(error) {
+  if (!(error instanceof ApiError)) return true;
+  const isRefused = (error.status >= 400 && error.status < 500) || ([503, 507].includes(error.status) && error.body !== undefined);
+  return !isRefused;
+}
 
 export const hasToken = () => sessionStorage.getItem(TOKEN_ITEM) !== null;
 

@@ -37,12 +37,15 @@ export function useCheckedChange({ version, onSaved }) {
   };
 }
 
-/** @param {{current?: Version, isNew?: boolean}} props */
+/**
+ * The other change may be the user's own, from an earlier attempt whose outcome was unknown. So the text blames nobody.
+ * @param {{current?: Version, isNew?: boolean}} props
+ */
 export function Conflict({ current, isNew }) {
-  if (!current) return html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. Your change was not made.<//>`;
+  if (!current) return html`<${Notice} tone="warn" title="Conflict: the key no longer exists.">It was deleted or has expired. This attempt changed nothing.<//>`;
   return html`
-    <${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: someone else has changed this key."}>
-      Your change was not made. The key now has this value, at revision ${count(current.revision)}:
+    <${Notice} tone="warn" title=${isNew ? "Conflict: this key already exists." : "Conflict: this key has changed meanwhile."}>
+      This attempt changed nothing. The key now has this value, at revision ${count(current.revision)}:
       <${Value} value=${current.value} />
     <//>
   `;
