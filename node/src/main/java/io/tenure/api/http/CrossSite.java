@@ -20,19 +20,19 @@ final class CrossSite {
         if (site.isEmpty() && origin.isEmpty()) {
             return;
         }
-        // Browsers send Sec-Fetch-Site only over TLS and to loopback. It counts first, because a proxy may have changed
-        // Host.
+        // Sec-Fetch-Site counts first, because a proxy may have changed Host.
         boolean isSameOrigin = site.map(value -> value.equals("same-origin") || value.equals("none"))
                 .orElseGet(() -> isOwn(origin.orElseThrow(), request, caller));
         if (!isSameOrigin) {
             throw HttpException.of(
                     HttpResponseStatus.FORBIDDEN, "not done: a page of another site may not write through a browser");
         }
-        if (!caller.identity().usesTls() && !isTrusted(request.host(), cluster)) {
+        // Browsers send Sec-Fetch-Site only to https URLs and to localhost, so it also rules out DNS rebinding.
+        if (site.isEmpty() && !caller.identity().usesTls() && !isTrusted(request.host(), cluster)) {
             throw HttpException.of(
                     HttpResponseStatus.FORBIDDEN,
-                    "not done: without TLS, a browser may write only through localhost, an IP address, a host name without dots or the host name of a member."
-                            + " Use one of these, or turn on security");
+                    "not done: without HTTPS, a browser may write only through localhost, an IP address, a host name without dots or the host name of a member."
+                            + " Use one of these or an HTTPS proxy, or turn on security");
         }
     }
 
