@@ -35,7 +35,7 @@ public final class MemberPoller {
     private static final int TIMEOUT_MILLIS = 750;
 
     /** Bounds the memory, at about 50 KiB for a run. It has room for the current run of each member. */
-    private static final int RUNS_MAX = Configuration.MEMBERS_MAX + 9;
+    static final int RUNS_MAX = Configuration.MEMBERS_MAX + 9;
 
     private final Network http;
     private final ClusterView cluster;
@@ -109,13 +109,11 @@ public final class MemberPoller {
     }
 
     private void keep(Run known, Run latest) {
-        boolean continues = known != null && known.isSameAs(latest);
-        if (continues) {
-            runs.remove(known);
-        } else if (runs.size() == RUNS_MAX) {
+        runs.removeIf(latest::isSameAs);
+        runs.add(known != null && known.isSameAs(latest) ? latest.after(known) : latest);
+        if (runs.size() > RUNS_MAX) {
             runs.remove(0);
         }
-        runs.add(continues ? latest.after(known) : latest);
     }
 
     private CompletableFuture<Map<Integer, MemberHealth>> healthSeenByLeader(Map<Integer, NodeStatus> statuses) {
