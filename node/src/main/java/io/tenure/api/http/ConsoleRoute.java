@@ -8,12 +8,15 @@ import java.util.Map;
 final class ConsoleRoute {
     private ConsoleRoute() {}
 
-    /** Only a browser is redirected from {@code /}. Other clients get the list of paths there. */
+    /**
+     * Only a browser is redirected from {@code /}. Other clients get the list of paths there. Some of them accept {@code text/html} by
+     * default, but only browsers ask for XHTML.
+     */
     static boolean matches(Request request) {
         String path = request.path();
         return path.startsWith(ConsoleFile.HOME)
                 || path.equals("/ui")
-                || (path.equals("/") && request.header("Accept").orElse("").contains("text/html"));
+                || (path.equals("/") && request.header("Accept").orElse("").contains("application/xhtml+xml"));
     }
 
     static Response serve(Request request) {

@@ -91,10 +91,13 @@ final class ConsoleRouteTest {
 
     @Test
     void onlyBrowsersAreRedirectedFromTheRoot() throws IOException {
-        assertThat(List.of(ask("GET /ui", ""), ask("GET /", "Accept: text/html,*/*;q=0.8\r\n")))
+        assertThat(List.of(ask("GET /ui", ""), ask("GET /", "Accept: text/html,application/xhtml+xml,*/*;q=0.8\r\n")))
                 .allSatisfy(response ->
                         assertThat(response).startsWith("HTTP/1.1 302 ").contains("location: ./ui/\r\n"));
         assertThat(ask("GET /", "Accept: */*\r\n")).startsWith("HTTP/1.1 200 ").contains(" /ui/");
+        // Java's HttpURLConnection sends this by default.
+        assertThat(ask("GET /", "Accept: text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2\r\n"))
+                .startsWith("HTTP/1.1 200 ");
     }
 
     @ParameterizedTest
