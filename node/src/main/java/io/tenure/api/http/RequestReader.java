@@ -220,7 +220,11 @@ final class RequestReader {
         if (bytes > bodyBytesMax()) {
             throw HttpException.of(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                    "the value is larger than the limit of " + bodyBytesMax + " bytes (limits.valueBytesMax)");
+                    head.method().equals(HttpMethod.POST)
+                            ? "the body is larger than the limit of " + bodyBytesMax()
+                                    + " bytes (4/3 of limits.valueBytesMax, and 16 KiB)"
+                            : "the value is larger than the limit of " + bodyBytesMax
+                                    + " bytes (limits.valueBytesMax)");
         }
     }
 

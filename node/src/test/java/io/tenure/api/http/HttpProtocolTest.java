@@ -95,6 +95,13 @@ final class HttpProtocolTest {
     }
 
     @Test
+    void anOversizedTransactionIsToldTheLimitOfItsBody() throws IOException {
+        assertThat(ask("POST", "/txn", "Content-Length: 103766\r\n"))
+                .startsWith("HTTP/1.1 413 ")
+                .contains("the body is larger than the limit of 103765 bytes");
+    }
+
+    @Test
     void aDeepPipelineIsAnsweredInOrder() throws IOException {
         String requests = IntStream.range(0, 300)
                 .mapToObj(number -> put("deep", "n" + number) + "GET /keys/deep?raw HTTP/1.1\r\n\r\n")
