@@ -34,11 +34,23 @@ final class Transactions {
         Function<Forwarder.Proxy, CompletableFuture<Result>> call =
                 forwarder -> forwarder.transact(transaction, Keys.TIMEOUT_MILLIS);
         // One that only reads can be repeated until there is memory for its result.
-        boolean onlyReads = transaction.getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET);
-        return (onlyReads ? calls.read(node, call) : calls.write(node, transaction.getSerializedSize(), call))
+        return (onlyReads(transaction)
+                        ? calls.read(node, call)
+                        : calls.write(node, transaction.getSerializedSize(), call))
                 .thenApply(result ->
                         HttpException.expect(Result.Judged.class, result).reply())
                 .thenApply(reply -> reply.getHeld() ? done(transaction, reply) : conflict(transaction, reply));
+    }
+
+    private static boolean onlyReads(TransactionRequest transaction) {
+        return transaction.getStepsList().stream().allMatch(step -> step.getKind() == StepKind.GET);
+    }
+
+    /** A retried transaction no longer has the values that it read. If it did nothing else, the client can simply repeat it. */
+    static Response lostRead() {
+        return Response.error(
+                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                "not done: the read had to be retried, and its result is lost; send it again");
     }
 
     static TransactionRequest parse(JsonObject body) {
@@ -107,7 +119,10 @@ final class Transactions {
         return json.bytes(name).orElseThrow(() -> json.wrong("needs the field " + name + " or " + name + "Base64"));
     }
 
-    private static Response done(TransactionRequest transaction, TransactionReply reply) {
+    static Response done(TransactionRequest transaction, TransactionReply reply) {
+        if (reply.getForgotten() && transaction.getStepsCount() > 0 && onlyReads(transaction)) {
+            return lostRead();
+        }
         return Response.json(HttpResponseStatus.OK, json -> {
             json.writeBooleanField("changed", reply.getChanged());
             if (!reply.getForgotten()) {

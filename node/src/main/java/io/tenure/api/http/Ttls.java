@@ -66,7 +66,10 @@ final class Ttls {
                 });
     }
 
-    private static Response result(ByteString key, TransactionReply reply, boolean hasLength) {
+    static Response result(ByteString key, TransactionReply reply, boolean isRead) {
+        if (reply.getForgotten() && isRead) {
+            return Transactions.lostRead();
+        }
         if (reply.getForgotten()) {
             return Response.error(
                     HttpResponseStatus.GATEWAY_TIMEOUT,
@@ -80,7 +83,7 @@ final class Ttls {
             Json.writeBytes(json, "key", key);
             json.writeNumberField("revision", state.getRevision());
             writeTtl(json, state, reply.getTimeMillis());
-            if (hasLength) {
+            if (isRead) {
                 json.writeNumberField("valueBytes", state.getNumber());
             }
         });
