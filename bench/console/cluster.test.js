@@ -73,6 +73,9 @@ describe("an open cluster", () => {
       await click(dialog(page), "Save");
       await sees(dialog(page).getByRole("alert"), "Conflict");
       await sees(dialog(page).getByRole("alert"), "theirs");
+      await until("the focus to leave the button", async () => (await page.locator("dialog:focus").count()) === 1);
+      await page.keyboard.press("Escape");
+      await sees(dialog(page), "Choose Cancel to discard them");
       assert.equal(await valueOf("edit/a"), "theirs");
       await confirm(page, "Overwrite");
       assert.equal(await valueOf("edit/a"), "mine");

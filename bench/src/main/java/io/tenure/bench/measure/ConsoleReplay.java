@@ -19,7 +19,7 @@ final class ConsoleReplay implements AutoCloseable {
     private record Poll(String target, int pauseMillis) {}
 
     private static final List<Poll> OVERVIEW = List.of(
-            new Poll("/whoami", 10_000), new Poll("/cluster", 1_000), new Poll("/cluster/traffic?seconds=300", 2_000));
+            new Poll("/whoami", 10_000), new Poll("/cluster", 1_000), new Poll("/cluster/traffic?seconds=60", 2_000));
     private static final List<Poll> KEYS = List.of(
             new Poll("/whoami", 10_000),
             new Poll("/cluster", 2_000),

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.protocol.Limits;
@@ -77,6 +78,8 @@ final class JsonObject {
         } catch (StreamConstraintsException e) {
             throw HttpException.badRequest("the JSON is too large or too deeply nested; a transaction may have up to "
                     + Limits.KEYS_A_REQUEST_MAX + " conditions and as many steps");
+        } catch (JsonEOFException e) {
+            throw HttpException.badRequest("the body ends before its JSON is complete");
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
             throw HttpException.badRequest("the body is not valid JSON"

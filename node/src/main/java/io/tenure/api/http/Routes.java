@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 /** Maps each request path to its handler. */
 final class Routes {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-    private static final Set<String> OTHER_KNOWN_METHODS = Set.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
+    private static final Set<String> KNOWN_METHODS =
+            Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "TRACE", "CONNECT");
 
     private final NodeView observed;
     private final Network network;
@@ -163,7 +164,7 @@ final class Routes {
     private static void allow(Request request, List<String> methods) {
         String method = request.method().name();
         if (!methods.contains(method)) {
-            HttpResponseStatus status = OTHER_KNOWN_METHODS.contains(method)
+            HttpResponseStatus status = KNOWN_METHODS.contains(method)
                     ? HttpResponseStatus.METHOD_NOT_ALLOWED
                     : HttpResponseStatus.NOT_IMPLEMENTED;
             throw new HttpException(withAllow(

@@ -107,8 +107,11 @@ final class Problems {
                     "unreachable",
                     node,
                     "is unreachable",
-                    "It does not respond to node " + cluster.self + " at " + member.clientAddress() + ".",
-                    "Start the node, or check its log and the network. If it is gone for good, replace it as docs/members.md describes.");
+                    "Node " + cluster.self + " gets no response from its address " + member.clientAddress() + ".",
+                    "Start the node, or check its log and the network."
+                            + (cluster.hasLeader()
+                                    ? " If it is gone for good, replace it as docs/members.md describes."
+                                    : ""));
             return;
         }
         if (!status.getTrouble().isEmpty()) {

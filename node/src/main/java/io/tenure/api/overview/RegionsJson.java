@@ -72,7 +72,9 @@ final class RegionsJson {
         json.writeArrayFieldStart("roundTrips");
         for (int from : cluster.members.ids()) {
             for (int to : cluster.members.idsOf(member -> member.id() != from)) {
-                long nanos = distances.between(from, to);
+                // The last measurement would make a member that is down look reachable.
+                boolean bothRespond = cluster.statuses.containsKey(from) && cluster.statuses.containsKey(to);
+                long nanos = bothRespond ? distances.between(from, to) : Distances.UNKNOWN;
                 json.writeStartObject();
                 json.writeNumberField("from", from);
                 json.writeNumberField("to", to);

@@ -145,6 +145,7 @@ final class HttpApiTest {
         ask(400, "POST /cluster/transfer", JSON_TYPE, "{'to':7}");
         ask(415, "POST /txn", "Content-Type: text/plain\r\n", "{}");
         ask(403, "GET /users");
+        assertThat(transact(400, "{").get("error").asText()).endsWith("ends before its JSON is complete");
     }
 
     @Test
@@ -242,7 +243,9 @@ final class HttpApiTest {
         ClusterWithPorts.await(
                 "no majority",
                 () -> ask(200, "GET /cluster").at("/problems/0/code").asText().equals("no_majority"));
-        assertThat(ask(200, "GET /cluster/regions").get("current").isNull()).isTrue();
+        JsonNode regions = ask(200, "GET /cluster/regions");
+        assertThat(regions.get("current").isNull()).isTrue();
+        assertThat(regions.get("roundTrips").findValues("millis")).hasSize(6).allMatch(JsonNode::isNull);
     }
 
     private static void awaitChange(String reason) throws Exception {

@@ -169,6 +169,7 @@ final class HttpProtocolTest {
                 arguments(200, "OPTIONS", "*", ""),
                 arguments(200, "OPTIONS", "/keys/a", ""),
                 arguments(200, "HEAD", "/watch", ""),
+                arguments(405, "GET", "/txn", ""),
                 arguments(501, "BREW", "/keys/a", ""),
                 arguments(400, "GET", "/", "Sec-WebSocket-Key1: 1\r\nSec-WebSocket-Key2: 2\r\n"),
                 arguments(412, "GET", "/keys", "If-Match: \"1\"\r\n"),

@@ -9,6 +9,9 @@ import { KeyName, Value } from "./value.js";
 /** @typedef {import("./bytes.js").Bytes} Bytes */
 /** @typedef {import("./store.js").Version} Version */
 
+/** A hundred years, which is the node's limit. */
+const TTL_SECONDS_MAX = 36_525 * 86_400;
+
 /**
  * @typedef {object} ChangeProps
  * @property {Bytes} name
@@ -100,6 +103,7 @@ export const TtlField = ({ seconds, onChange }) => html`
     <input
       type="number"
       min="0.001"
+      max=${TTL_SECONDS_MAX}
       step="0.001"
       placeholder="None: the key does not expire"
       value=${seconds}

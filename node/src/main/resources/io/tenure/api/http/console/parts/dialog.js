@@ -10,7 +10,7 @@ import { Notice } from "./basics.js";
  * @param {string} props.action the label of the button that makes the change
  * @param {boolean} [props.isDangerous]
  * @param {boolean} [props.isBlocked] disables that button
- * @param {boolean} [props.hasUnsavedInput] makes the Escape key do nothing
+ * @param {boolean} [props.hasUnsavedInput] keeps the Escape key from closing the dialog
  * @param {() => Promise<boolean>} props.onSubmit returns whether the dialog is finished
  * @param {() => void} props.onClose
  * @param {import("../libraries.js").Children} props.children
@@ -19,6 +19,7 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState(/** @type {Error | undefined} */ (undefined));
+  const [hasTriedEscape, setTriedEscape] = useState(false);
   useLayoutEffect(() => dialog.current?.showModal(), []);
 
   /** @param {Event} event */
@@ -29,6 +30,8 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
     setError(undefined);
     try {
       if (await onSubmit()) dialog.current?.close();
+      // After a conflict, the button overwrites the other change. A second press of Enter must not do that.
+      else dialog.current?.focus();
     } catch (thrown) {
       setError(/** @type {Error} */ (thrown));
     }
@@ -37,15 +40,19 @@ export function Dialog({ title, action, isDangerous, isBlocked, hasUnsavedInput,
 
   /** @param {KeyboardEvent} event */
   function onKeyDown(event) {
-    if (event.key === "Escape" && (isBusy || hasUnsavedInput)) event.preventDefault();
+    if (event.key === "Escape" && (isBusy || hasUnsavedInput)) {
+      event.preventDefault();
+      setTriedEscape(true);
+    }
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) dialog.current?.querySelector("form")?.requestSubmit();
   }
 
   return html`
-    <dialog ref=${dialog} aria-label=${title} onClose=${onClose} onKeyDown=${onKeyDown}>
+    <dialog ref=${dialog} tabindex="-1" aria-label=${title} onClose=${onClose} onKeyDown=${onKeyDown}>
       <form class="stack" onSubmit=${submit}>
         <h2>${title}</h2>
         ${children} ${error && html`<${Failure} error=${error} />`}
+        ${hasTriedEscape && hasUnsavedInput && html`<p class="hint" role="status">Your changes are not saved. Choose Cancel to discard them.</p>`}
         <footer>
           <button type="button" disabled=${isBusy} onClick=${() => dialog.current?.close()}>Cancel</button>
           <button class=${isDangerous ? "danger" : "primary"} disabled=${isBlocked} aria-busy=${isBusy}>${action}</button>

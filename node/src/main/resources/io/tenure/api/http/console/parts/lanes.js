@@ -28,6 +28,7 @@ export function Lanes({ timeline, members, range }) {
       <li class="accent">Leader</li>
       <li class="good">Leader's lease</li>
       <li class="teal">Read lease</li>
+      <li class="good estimated">Estimated lease</li>
       <li class="bad">Writes wait</li>
     </ul>
   `;

@@ -5,12 +5,16 @@ import { Empty, Notice } from "./basics.js";
 
 /** @param {Error} error */
 function explain(error) {
+  // The rest of such a message describes the node's last retry, which does not help here.
+  const reason = error.message.startsWith("not done: gave up after")
+    ? "It got no response from a leader in time."
+    : sentence(error.message.replace(/^not done: /, ""));
   return isUnreachable(error)
     ? {
         title: `The node at ${location.host} does not respond.`,
         advice: "The page reconnects by itself. The rest of the cluster may be healthy, so try the console of another member.",
       }
-    : { title: "The node cannot provide this data now.", advice: `${sentence(error.message.replace(/^not done: /, ""))} The page keeps trying.` };
+    : { title: "The node cannot provide this data now.", advice: `${reason} The page keeps trying.` };
 }
 
 /**

@@ -2,7 +2,7 @@ import { get, post } from "../api.js";
 import { UNKNOWN, capitalized, count } from "../format.js";
 import { fromJson, toEscaped } from "../keys/bytes.js";
 import { html, useState } from "../libraries.js";
-import { Badge, Empty, Heading, NodeName, Notice, Panel, Table } from "../parts/basics.js";
+import { Badge, Empty, Heading, NodeName, Notice, Outage, Panel, Table } from "../parts/basics.js";
 import { Dialog } from "../parts/dialog.js";
 import { Loaded } from "../parts/loaded.js";
 import { Role } from "../parts/role.js";
@@ -19,6 +19,7 @@ export function Members({ identity, cluster }) {
   }
   return html`
     <${Heading} title="Members and users" />
+    ${!cluster.error && html`<${Outage} cluster=${cluster.data} />`}
     ${done && done.term >= (cluster.data?.term ?? 0) && html`<${Notice} tone="good">Node ${done.leader} now leads in term ${done.term}.<//>`}
     <${Loaded} polled=${cluster}>
       ${(/** @type {Api.Cluster} */ data) => html`<${MemberTable} cluster=${data} onTransfer=${identity.admin ? setTarget : undefined} />`}

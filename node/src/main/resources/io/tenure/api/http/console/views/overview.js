@@ -97,7 +97,7 @@ function describeLease(member) {
 }
 
 function Traffic() {
-  const [seconds, setSeconds] = useState(300);
+  const [seconds, setSeconds] = useState(60);
   /** @type {import("../poll.js").Polled<Api.Traffic>} */
   const traffic = usePoll((signal) => get(`/cluster/traffic?seconds=${seconds}`, signal), 2000);
   /** @param {number} chosen */

@@ -1,7 +1,7 @@
 import { get } from "../api.js";
 import { UNKNOWN, duration } from "../format.js";
 import { html, useState } from "../libraries.js";
-import { Badge, Choice, Empty, Heading, NodeName, Panel, Table } from "../parts/basics.js";
+import { Badge, Choice, Empty, Heading, NodeName, Outage, Panel, Table } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
 
@@ -10,7 +10,8 @@ import { usePoll } from "../poll.js";
 /** Smaller differences are noise of the measurement. */
 const DIFFERENCE_MILLIS_MIN = 1;
 
-export function Regions() {
+/** @param {import("../shell.js").ViewProps} props */
+export function Regions({ cluster }) {
   const [setup, setSetup] = useState(/** @type {Setup | undefined} */ (undefined));
   const query = setup ? `?leader=${setup.leader}&readLeases=${setup.readLeases.join(",")}` : "";
   /** @type {import("../poll.js").Polled<Api.Regions>} */
@@ -22,6 +23,7 @@ export function Regions() {
   }
   return html`
     <${Heading} title="Regions" about="What distance costs. The figures are network time alone, without disks and queues." />
+    ${!cluster.error && html`<${Outage} cluster=${cluster.data} />`}
     <${Loaded} polled=${regions}>
       ${(/** @type {Api.Regions} */ data) => html`
         <div class="columns">
@@ -67,7 +69,9 @@ function Candidates({ regions: { members, placement, current } }) {
     const waiting = html`<${Empty} icon="regions" title="There is no estimate yet">A new leader needs a few seconds to gather it.<//>`;
     return html`<${Panel} title="Each member as leader">${current ? waiting : html`<${NeedsLeader} />`}<//>`;
   }
-  const load = placement.reads + placement.writes > 0 ? "your clients' recent requests" : "equal load near each member";
+  const load = placement.reads + placement.writes > 0
+    ? "your clients' recent requests, by the round trips that they report. Short-lived clients such as kv overstate them"
+    : "equal load near each member";
   return html`
     <${Panel} title="Each member as leader" about="The mean latency for ${load}.">
       <${Table} label="Each member as leader">
