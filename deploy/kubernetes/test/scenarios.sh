@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the chart on a real Kubernetes API server, and operates the cluster while an application writes. It fails if an acknowledged
-# write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about seven minutes, and runs only on Linux.
+# write is lost, a write fails, or a node crashes or fails its liveness probe. It takes about ten minutes, and runs only on Linux.
 #   deploy/kubernetes/test/scenarios.sh [BASE_PORT]
 # It listens on eight loopback ports from BASE_PORT (23000). It needs built jars and the programs below; docs/kubernetes.md says more.
 set -euo pipefail
@@ -66,7 +66,7 @@ kv() { in_pod tenure-0 kv --timeout 30s "$@"; }
 
 # Small heaps and a quick compiler let five nodes and Kubernetes share two cores.
 install() {
-  helm install tenure "$chart" --timeout 2m --set 'javaOptions=-Xms64m -Xmx256m -XX:TieredStopAtLevel=1' \
+  helm install tenure "$chart" --timeout 2m --set 'javaOptions=-Xms64m -Xmx256m' \
     --set "ports.peer=$((base_port + 3)),ports.client=$client_port,ports.redis=$((base_port + 5))" \
     --set "ports.redisCluster=$((base_port + 6)),ports.http=$((base_port + 7))" "$@" > "$work/logs/helm"
 }
