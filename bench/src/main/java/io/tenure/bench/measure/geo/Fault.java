@@ -15,5 +15,5 @@ interface Fault {
     void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 
     /** Makes the cluster whole again; the nodes may need some time for it. */
-    void mend(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
+    void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 }

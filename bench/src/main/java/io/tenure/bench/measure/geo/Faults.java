@@ -18,7 +18,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) throws IOException {
+        public void heal(GeoSystem system, Wan wan, String leader) throws IOException {
             system.start(leader);
         }
     },
@@ -30,7 +30,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) {
+        public void heal(GeoSystem system, Wan wan, String leader) {
             wan.restore();
         }
     },
@@ -42,7 +42,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) throws IOException {
+        public void heal(GeoSystem system, Wan wan, String leader) throws IOException {
             system.start(leader);
         }
     },
@@ -55,7 +55,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
+        public void heal(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException {
             system.lead(leader);
         }
     },
@@ -67,7 +67,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) {
+        public void heal(GeoSystem system, Wan wan, String leader) {
             wan.restore();
         }
     },
@@ -79,7 +79,7 @@ enum Faults implements Fault {
         }
 
         @Override
-        public void mend(GeoSystem system, Wan wan, String leader) {
+        public void heal(GeoSystem system, Wan wan, String leader) {
             wan.restore();
         }
     };

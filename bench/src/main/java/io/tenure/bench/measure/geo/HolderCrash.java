@@ -23,7 +23,7 @@ record HolderCrash(String region) implements Fault {
     }
 
     @Override
-    public void mend(GeoSystem system, Wan wan, String leader) throws IOException {
+    public void heal(GeoSystem system, Wan wan, String leader) throws IOException {
         system.start(region);
     }
 }

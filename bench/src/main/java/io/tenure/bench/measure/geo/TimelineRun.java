@@ -60,7 +60,7 @@ final class TimelineRun {
             pause(plan.faultSeconds() - (struck - strike) / 1e9);
             String next = system.leaderNow().orElse("");
             long mended = System.nanoTime();
-            fault.mend(system, wan, leader);
+            fault.heal(system, wan, leader);
             pause(plan.faultSeconds());
             long end = System.nanoTime();
             for (Clients each : clients) {
