@@ -8,10 +8,10 @@ interface Fault {
     /** A word for tables and options. */
     String name();
 
-    /** What happens, and what mends it. */
+    /** What happens, and what heals it. */
     String description();
 
-    /** Lets it happen to the leader; it may last until {@link #mend}. */
+    /** Lets it happen to the leader; it may last until {@link #heal}. */
     void strike(GeoSystem system, Wan wan, String leader) throws IOException, InterruptedException;
 
     /** Makes the cluster whole again; the nodes may need some time for it. */
