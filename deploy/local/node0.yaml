@@ -31,6 +31,8 @@ redis:
 #   bindAddress: 127.0.0.1         # Use 0.0.0.0 for all interfaces. The top-level bindAddress does not apply here.
 #   timeoutMillis: 1500            # A command fails after this time. Keep it below your clients' timeout.
 #   readOnlyStalenessMillis: 0     # How stale a GET may be after READONLY. With 0, it is linearizable.
+#   databases: {1: "cache:"}       # The key prefix of each database number. Without a prefix, database 0 has all keys.
+#   keyspaceNotifications: true    # Whether clients can subscribe to changes of keys.
 
 # The port for metrics, health checks and the key API (docs/http.md). It is off unless it is set.
 http:

@@ -132,6 +132,9 @@ final class WatchCommand extends Subcommand {
             Answers.printJson(kv.out(), json -> {
                 json.writeStringField("type", entry.isDeleted() ? "DELETE" : "SET");
                 answers(spelling).write(json, entry, true);
+                if (entry.isExpired()) {
+                    json.writeBooleanField("expired", true);
+                }
                 json.writeStringField("place", after.toString());
             });
         } else if (entry.isDeleted()) {

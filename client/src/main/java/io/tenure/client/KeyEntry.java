@@ -33,6 +33,14 @@ public final class KeyEntry {
         return !wire.getVersion().hasValue();
     }
 
+    /**
+     * Returns whether the change deleted the key because its TTL expired. It is false in a listing, from a node of version 0.1.0, and for the
+     * last changes before a power failure of the node that reports them.
+     */
+    public boolean isExpired() {
+        return wire.getExpired();
+    }
+
     /** Returns whether the key is valid UTF-8. */
     public boolean isKeyText() {
         return wire.getKey().isValidUtf8();

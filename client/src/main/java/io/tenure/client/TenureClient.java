@@ -218,7 +218,7 @@ public final class TenureClient implements AutoCloseable {
         return await(setOfBytes(key, value));
     }
 
-    /** Writes up to 1,000 keys atomically. The size limit of a {@link Transaction} applies. */
+    /** Writes up to 10,000 keys atomically. The limits of a {@link Transaction} apply. */
     public WriteResult setAll(Map<String, String> values) {
         return await(transact(settingAll(values)));
     }
@@ -278,7 +278,7 @@ public final class TenureClient implements AutoCloseable {
     }
 
     /**
-     * Reads up to 1,000 keys from one state of the store. The results are in the order of the keys, and their values can total up to 8 MiB.
+     * Reads up to 10,000 keys from one state of the store. The results are in the order of the keys, and their values can total up to 8 MiB.
      */
     public List<Versioned> getAll(List<String> keys) {
         return await(readOfAll(keys, Utf8::encode, ReadOptions.of(options.readMode())));

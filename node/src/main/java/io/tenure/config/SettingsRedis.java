@@ -1,7 +1,13 @@
 package io.tenure.config;
 
 import io.tenure.protocol.HostPort;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The settings of the Redis listeners ({@code redis}). A port of 0 means that the listener is off.
@@ -11,6 +17,8 @@ import java.util.Optional;
  * @param optional whether the node starts without a listener whose port it cannot bind
  * @param timeoutMillis the time after which a command fails with an error
  * @param readOnlyStalenessMillis how stale a GET after READONLY may be; 0 makes it linearizable
+ * @param databases the key prefix of each database number
+ * @param keyspaceNotifications whether clients can subscribe to changes of keys
  */
 public record SettingsRedis(
         int port,
@@ -18,11 +26,17 @@ public record SettingsRedis(
         String bindAddress,
         boolean optional,
         int timeoutMillis,
-        int readOnlyStalenessMillis) {
+        int readOnlyStalenessMillis,
+        Map<Integer, String> databases,
+        boolean keyspaceNotifications) {
     /** Jedis gives up after 2 s, and sends again. */
     private static final int TIMEOUT_MILLIS = 1_500;
 
     private static final int HOUR_MILLIS = 3_600_000;
+
+    private static final List<String> DATABASE_NUMBERS =
+            IntStream.range(0, 16).mapToObj(Integer::toString).toList();
+    private static final Pattern PREFIX = Pattern.compile("[!-~]{1,64}");
 
     static SettingsRedis read(SettingsSection section, SettingsPorts ports) {
         return new SettingsRedis(
@@ -31,7 +45,28 @@ public record SettingsRedis(
                 SettingsPorts.bindAddress(section),
                 section.bool("optional", false),
                 section.whole("timeoutMillis", TIMEOUT_MILLIS, 100, HOUR_MILLIS),
-                section.whole("readOnlyStalenessMillis", 0, 0, HOUR_MILLIS));
+                section.whole("readOnlyStalenessMillis", 0, 0, HOUR_MILLIS),
+                readDatabases(section.section("databases", DATABASE_NUMBERS, "a key prefix for any of the numbers ")),
+                section.bool("keyspaceNotifications", true));
+    }
+
+    private static Map<Integer, String> readDatabases(SettingsSection section) {
+        Map<Integer, String> prefixes = new TreeMap<>();
+        for (String number : DATABASE_NUMBERS.stream().filter(section::has).toList()) {
+            String prefix = section.matching(
+                    number, true, PREFIX, "1 to 64 ASCII characters without spaces, such as \"cache:\"");
+            prefixes.forEach((other, taken) -> {
+                if (prefix.startsWith(taken) || taken.startsWith(prefix)) {
+                    throw section.refuse(
+                            number,
+                            prefix,
+                            "it overlaps the prefix of database " + other + ", so FLUSHDB would delete keys of both",
+                            "a prefix that does not start with another, and that no other starts with");
+                }
+            });
+            prefixes.put(Integer.valueOf(number), prefix);
+        }
+        return Collections.unmodifiableMap(prefixes);
     }
 
     /** Where to listen for plain clients, if anywhere. */

@@ -470,7 +470,7 @@ public final class ClientGateway implements Stage {
 
     private void tell(KeyStep step) {
         String value = switch (step.getKind()) {
-            case SET, APPEND, ADD_DECIMAL ->
+            case SET, APPEND, SET_RANGE, ADD_DECIMAL ->
                 step.getValue()
                         .substring(0, Math.min(step.getValue().size(), RequestListener.VALUE_BYTES_MAX))
                         .toStringUtf8();

@@ -122,8 +122,8 @@ final class RequestValidator {
     }
 
     private static String wrongWith(GetManyRequest get) {
-        if (get.getKeysCount() > Limits.KEYS_A_REQUEST_MAX) {
-            return "a read of " + get.getKeysCount() + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed";
+        if (get.getKeysCount() > Limits.ATOMIC_KEYS_MAX) {
+            return "a read of " + get.getKeysCount() + " keys; at most " + Limits.ATOMIC_KEYS_MAX + " are allowed";
         }
         String wrong = Limits.tooLong(
                 "key",

@@ -24,7 +24,7 @@ public final class Entry {
     public static final long MANY_KEYS = -1;
 
     /** Keys that one entry changes. */
-    public static final int KEYS_MAX = 1000;
+    public static final int KEYS_MAX = 10_000;
 
     private static final int CHANGE_BYTES_MIN = "DEL k ".length();
 

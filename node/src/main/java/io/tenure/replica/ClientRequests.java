@@ -16,6 +16,7 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.users.UserLines;
 import io.tenure.security.SessionIds;
 import io.tenure.stage.Clock;
@@ -67,6 +68,7 @@ final class ClientRequests implements ClientRing.Handler {
             SessionTable sessions,
             StateMachine store,
             UserLines userLines,
+            FormatUpgrade upgrade,
             TransactionRules rules,
             Clock clock,
             Consumer<Input> step,
@@ -80,7 +82,7 @@ final class ClientRequests implements ClientRing.Handler {
         budget = new TurnBudget(clock);
         proposals = new Proposals(raft, step, this::refuse, budget);
         expiry = new Expiry(raft, store.deadlines(), clock, proposals, step);
-        transactions = new ClientTransactions(raft, store, rules, proposals, expiry, budget, step, answers);
+        transactions = new ClientTransactions(raft, store, upgrade, rules, proposals, expiry, budget, step, answers);
     }
 
     /** Finishes what the last turn has left, deletes keys that have expired, then takes up to {@code countMax} requests. */

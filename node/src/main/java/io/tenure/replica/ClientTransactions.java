@@ -18,6 +18,7 @@ import io.tenure.raft.Outcome;
 import io.tenure.raft.Output;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.KeyHash;
@@ -30,7 +31,7 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Evaluates transactions, proposes their effects, and keeps each result until the Raft core allows the response. A
- * cluster's first transaction triggers the format upgrade. Confined to the Raft agent's thread.
+ * cluster's first transaction triggers the upgrade to format 2, and its first large one the upgrade to format 3. Confined to the Raft agent's thread.
  */
 final class ClientTransactions {
     /** The size limit for results that wait; beyond it, clients get BUSY. */
@@ -40,6 +41,7 @@ final class ClientTransactions {
 
     private final Raft raft;
     private final StateMachine store;
+    private final FormatUpgrade upgrade;
     private final TransactionRules rules;
     private final Proposals proposals;
     private final Expiry expiry;
@@ -64,6 +66,7 @@ final class ClientTransactions {
     ClientTransactions(
             Raft raft,
             StateMachine store,
+            FormatUpgrade upgrade,
             TransactionRules rules,
             Proposals proposals,
             Expiry expiry,
@@ -72,6 +75,7 @@ final class ClientTransactions {
             Consumer<Response> answers) {
         this.raft = raft;
         this.store = store;
+        this.upgrade = upgrade;
         this.rules = rules;
         this.proposals = proposals;
         this.expiry = expiry;
@@ -197,6 +201,10 @@ final class ClientTransactions {
             step.accept(new Input.Confirm(ticket, evaluator.restsOnIndex()));
             return;
         }
+        if (evaluator.changes().size() > Format.SECOND_CHANGES_MAX && upgrade.isNeeded()) {
+            answers.accept(upgradeToThirdFormat(ticket, evaluator.changes().size()));
+            return;
+        }
         long addedBytes = evaluator.addedBytes(store);
         Outcome noRoom =
                 proposals.takeRoom(addedBytes) ? null : proposals.takeLastRoom(addedBytes, evaluator.grows(store));
@@ -210,6 +218,25 @@ final class ClientTransactions {
                 evaluator.changes(),
                 SessionTag.judged(request.getSession(), evaluator.verdict().held()),
                 request.getNumber());
+    }
+
+    /** Nothing of the transaction is logged. After BUSY, the client retries it until the upgrade is applied. */
+    private Response upgradeToThirdFormat(long ticket, int changes) {
+        if (upgrade.hasAppliedOwnEntry() && upgrade.isNeeded()) {
+            List<Integer> behind = upgrade.membersBehind();
+            if (!behind.isEmpty()) {
+                return new Response.Invalid(
+                        ticket,
+                        "an atomic write of " + changes + " keys needs storage format " + Format.THIRD
+                                + ", which the nodes " + behind
+                                + " do not allow. Upgrade them and start them without formatMax, or write at most "
+                                + Format.SECOND_CHANGES_MAX + " keys at once");
+            }
+            if (upgrade.obstacle() == null) {
+                upgrade.begin(step);
+            }
+        }
+        return refusal(ticket, Outcome.BUSY);
     }
 
     /** What to tell once the applier has come so far; null if the ticket is no transaction's. */

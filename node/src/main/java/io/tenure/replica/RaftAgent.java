@@ -119,7 +119,16 @@ final class RaftAgent implements Stage {
         this.queues = queues;
         this.listener = listener;
         this.userLines = members.requests().users().lines();
-        this.requests = new ClientRequests(raft, sessions, store, userLines, rules, clock, this::step, replies::add);
+        this.requests = new ClientRequests(
+                raft,
+                sessions,
+                store,
+                userLines,
+                members.requests().users().upgrade(),
+                rules,
+                clock,
+                this::step,
+                replies::add);
         meter = new RaftMeter(
                 raft,
                 rules.self(),

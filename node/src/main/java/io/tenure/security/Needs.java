@@ -73,6 +73,11 @@ public interface Needs {
                 } else {
                     visitor.writes(step.getKey());
                 }
+                if (step.getKind() == StepKind.COPY) {
+                    visitor.reads(step.getSource());
+                } else if (step.getKind() == StepKind.MOVE) {
+                    visitor.writes(step.getSource());
+                }
             }
         };
     }

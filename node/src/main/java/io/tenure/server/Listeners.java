@@ -5,6 +5,7 @@ import io.tenure.api.redis.RedisPort;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
+import io.tenure.api.redis.keys.Databases;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
@@ -98,6 +99,8 @@ final class Listeners {
                 forwarder,
                 replica.published().status::get,
                 links::redisAddresses,
+                new Databases(redis.databases()),
+                replica.store(),
                 replica.store()::size,
                 replica.store().deadlines()::size);
         peers.announce(new RedisAddresses(

@@ -33,6 +33,7 @@ public final class BadSettings {
                 values();
                 limits();
                 placement();
+                databases();
             }
             return List.copyOf(CASES);
         }
@@ -53,6 +54,15 @@ public final class BadSettings {
 
     private static void whole(String text, String message) {
         CASES.add(new Case(text, message));
+    }
+
+    private static void databases() {
+        added(
+                "redis: {databases: {1: app, 2: app/}}",
+                ":7: redis.databases.2: app/ is not allowed: it overlaps the prefix of database 1, so FLUSHDB would delete keys of both; allowed: a prefix that does not start with another, and that no other starts with");
+        added(
+                "redis: {databases: {1: a b}}",
+                ":7: redis.databases.1: \"a b\" is not allowed; allowed: 1 to 64 ASCII characters without spaces, such as \"cache:\"");
     }
 
     private static void text() {

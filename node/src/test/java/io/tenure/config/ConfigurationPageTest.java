@@ -46,6 +46,7 @@ final class ConfigurationPageTest {
             "dataDir",
             "placement.preferredRegion",
             "redis.bindAddress",
+            "redis.databases",
             "http.bindAddress",
             "security.ca",
             "security.certificate",

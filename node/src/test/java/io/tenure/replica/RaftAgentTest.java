@@ -189,6 +189,7 @@ final class RaftAgentTest {
                 new SessionTable(16, 16),
                 store,
                 userLines(new Published()),
+                new FormatUpgrade(0, agent.raft(), store, new SessionTable(16, 16), rules().formats()),
                 rules(),
                 clock::get,
                 step,

@@ -29,12 +29,19 @@ public final class ClusterWithPorts implements AutoCloseable {
     private final Path folder;
     private final int nodes;
     private final String moreSettings;
+    private final String redisSettings;
     private final List<Integer> ports;
     private final Map<Integer, TenureNode> running = new TreeMap<>();
     private final TenureClient client;
 
     /** Starts them, and waits for a leader. Its timing is slow, so that it stays the same on a busy machine. */
     public ClusterWithPorts(Path folder, int nodes, String moreSettings) throws IOException {
+        this(folder, nodes, moreSettings, "databases: {2: app/db2/, 3: other/db3/}");
+    }
+
+    /** The same, with these further settings in the group {@code redis}. */
+    public ClusterWithPorts(Path folder, int nodes, String moreSettings, String redisSettings) throws IOException {
+        this.redisSettings = redisSettings;
         this.folder = folder;
         this.nodes = nodes;
         this.moreSettings = moreSettings;
@@ -95,11 +102,12 @@ public final class ClusterWithPorts implements AutoCloseable {
                 clusterId: ports
                 dataDir: '%s'
                 profile: geo
-                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000}
+                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000, %s}
                 http: {port: %d}
                 %s
                 members:
-                %s""".formatted(id, folder, redisPort(id), clusterPort(id), httpPort(id), moreSettings, members);
+                %s""".formatted(
+                        id, folder, redisPort(id), clusterPort(id), redisSettings, httpPort(id), moreSettings, members);
         running.put(id, TenureNode.start(Settings.parse("node" + id + ".yaml", text)));
     }
 

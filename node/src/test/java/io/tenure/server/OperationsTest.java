@@ -266,7 +266,9 @@ final class OperationsTest {
                 .mapToObj(i -> Step.set("k" + i, "v".repeat(1000)))
                 .toList());
         assertThat(client.execute(most).changed()).isTrue();
-        refused(() -> client.execute(most.then(Step.set("other", "1"))), "at most 1000");
+        refused(
+                () -> client.execute(Transaction.of(Collections.nCopies(20_001, Step.set("other", "1")))),
+                "at most 20000");
         String large = "x".repeat(1 << 20);
         client.set("large", large);
         refused(() -> client.execute(Transaction.of(Step.append("large", "x"))), "at most 1048576");

@@ -30,7 +30,7 @@ final class RangesExample {
         while (changes.isEmpty()) {
             changes = watch.next().entries();
         }
-        out.println(changes.get(0).key() + " " + changes.get(0).isDeleted()); // user/bob true
+        out.println(changes.get(0).key() + " " + changes.get(0).isExpired()); // user/bob true
         out.println(client.deleteAll(users)); // 2
     }
 }

@@ -233,7 +233,7 @@ public final class SecuredCluster implements AutoCloseable {
                 clusterId: %s
                 dataDir: '%s'
                 security: {ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key, %s}
-                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000}
+                redis: {port: %d, clusterPort: %d, timeoutMillis: 4000, readOnlyStalenessMillis: 60000, databases: {2: app/db2/, 3: other/db3/}}
                 http: {port: %d}
                 %s
                 members:

@@ -11,8 +11,14 @@ public final class Limits {
     /** The most that the settings may allow for a value, so that its log line fits a peer's frame (escapes: six-fold). */
     public static final int VALUE_BYTES_MAX_HIGHEST = 8 << 20;
 
-    /** Steps of a transaction, its conditions, and keys of one read. */
+    /** The keys of a page or a batch. Every version accepts so many keys, steps and conditions in one request. */
     public static final int KEYS_A_REQUEST_MAX = 1000;
+
+    /** The keys of one read, and the keys that one transaction changes. */
+    public static final int ATOMIC_KEYS_MAX = 10_000;
+
+    /** The steps of a transaction, and its conditions. Caches write each key with one step, and set its TTL with another. */
+    public static final int STEPS_MAX = 2 * ATOMIC_KEYS_MAX;
 
     /** A bound of a span of keys: what comes right after the longest key is a byte longer. */
     public static final int BOUND_BYTES_MAX = KEY_BYTES_MAX + 1;
@@ -28,7 +34,7 @@ public final class Limits {
 
     /** What a client is told beyond that. */
     public static final String ANSWER_TOO_LARGE =
-            "the values in the response exceed " + ANSWER_BYTES_MAX + " bytes; read fewer keys at once";
+            "the response would exceed " + ANSWER_BYTES_MAX + " bytes; read fewer keys at once";
 
     /** First frame on a connection, either way: who has not said who it is gets no more room than this. */
     public static final int HANDSHAKE_FRAME_BYTES_MAX = 4096;
@@ -63,7 +69,15 @@ public final class Limits {
     /** Time from accepting a connection to the end of its handshake. */
     public static final long HANDSHAKE_MILLIS_MAX = 5_000;
 
+    /** The most that a response has for one key or step, apart from the value. */
+    private static final int RESULT_OVERHEAD_BYTES = 64;
+
     private Limits() {}
+
+    /** The bytes of values that fit a response with so many results. A frame has spare space only for the results of one batch. */
+    public static int answerBytesMax(int results) {
+        return ANSWER_BYTES_MAX - RESULT_OVERHEAD_BYTES * Math.max(0, results - KEYS_A_REQUEST_MAX);
+    }
 
     /** Largest frame between a client and a node whose values hold at most {@code valueBytesMax}. */
     public static int clientFrameBytesMax(int valueBytesMax) {

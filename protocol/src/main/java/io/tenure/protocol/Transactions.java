@@ -19,11 +19,19 @@ public final class Transactions {
                 .addSteps(KeyStep.newBuilder().setKind(StepKind.SET).setKey(key).setValue(value));
     }
 
+    /** Whether the step takes its value from another key. */
+    public static boolean hasSource(KeyStep step) {
+        return step.getKind() == StepKind.COPY || step.getKind() == StepKind.MOVE;
+    }
+
     /** All keys that it reads or writes, some perhaps more than once. */
     public static List<ByteString> keys(TransactionRequest request) {
         List<ByteString> keys = new ArrayList<>(request.getStepsCount() + request.getConditionsCount());
         for (KeyStep step : request.getStepsList()) {
             keys.add(step.getKey());
+            if (hasSource(step)) {
+                keys.add(step.getSource());
+            }
             for (KeyCondition condition : step.getConditionsList()) {
                 keys.add(condition.getKey());
             }
@@ -44,9 +52,9 @@ public final class Transactions {
             }
             conditions += request.getSteps(i).getConditionsCount();
         }
-        if (Math.max(conditions, request.getStepsCount()) > Limits.KEYS_A_REQUEST_MAX) {
+        if (Math.max(conditions, request.getStepsCount()) > Limits.STEPS_MAX) {
             return "a transaction of " + request.getStepsCount() + " steps and " + conditions + " conditions; at most "
-                    + Limits.KEYS_A_REQUEST_MAX + " of each are allowed";
+                    + Limits.STEPS_MAX + " of each are allowed";
         }
         return wrongWith(request.getConditionsList());
     }
@@ -65,6 +73,14 @@ public final class Transactions {
                 && (step.getValue().size() > Decimals.CHARS_MAX
                         || !Decimals.isOne(step.getValue().toStringUtf8()))) {
             return "the increment is not a decimal number such as -1.5 or 2e10";
+        }
+        if (hasSource(step)
+                && (step.getSource().size() > Limits.KEY_BYTES_MAX
+                        || step.getSource().equals(step.getKey()))) {
+            return "the source of " + kind + " must be another key, of at most " + Limits.KEY_BYTES_MAX + " bytes";
+        }
+        if (kind == StepKind.SET_RANGE && (step.getAmount() < 0 || step.getAmount() > valueBytesMax)) {
+            return "the offset is " + step.getAmount() + "; it must be 0 to " + valueBytesMax;
         }
         // What was written when longer keys were allowed can be read and deleted.
         boolean makesNoKey = kind == StepKind.GET || kind == StepKind.DELETE || kind == StepKind.EXPIRE;

@@ -209,6 +209,9 @@ final class EventStream {
             if (!change.getVersion().hasValue()) {
                 json.writeBooleanField("deleted", true);
             }
+            if (change.getExpired()) {
+                json.writeBooleanField("expired", true);
+            }
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -229,7 +229,12 @@ final class CommandPipeline {
                         .gateway()
                         .readAtOnce(
                                 session.caller(),
-                                request.array(1),
+                                session.state.database.prefix().isEmpty()
+                                        ? request.array(1)
+                                        : session.state
+                                                .database
+                                                .storedKey(request.bytes(1))
+                                                .toByteArray(),
                                 session.writtenIndex(),
                                 session.stalenessMillisMax(),
                                 writeFound);

@@ -105,7 +105,7 @@ final class Queries {
         }
         count(valueBytes + keyBytes);
         budget.spend(keys.size() * KEY_BYTES);
-        return valueBytes > Limits.ANSWER_BYTES_MAX
+        return valueBytes > Limits.answerBytesMax(keys.size())
                 ? new Response.Invalid(ticket, Limits.ANSWER_TOO_LARGE)
                 : new Reply(ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
     }

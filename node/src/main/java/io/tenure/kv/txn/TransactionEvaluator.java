@@ -7,6 +7,7 @@ import io.tenure.model.TxnResult;
 import io.tenure.model.VersionedValue;
 import io.tenure.protocol.Decimals;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -17,6 +18,7 @@ import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.Operation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,9 @@ public final class TransactionEvaluator {
 
     /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
     private static final long RENEWED_BYTES_MAX = 64 << 20;
+
+    /** Of the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
+    private static final long COPIED_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
     /** A step takes about as long as encoding so many bytes. */
     private static final int STEP_WORK_BYTES = 512;
@@ -66,6 +71,10 @@ public final class TransactionEvaluator {
 
     private long restsOnIndex;
     private long answerBytes;
+    private long copiedBytes;
+
+    /** The drafts that are not among the changes yet; null until all steps are taken. */
+    private Iterator<Map.Entry<ByteString, Draft>> unlisted;
 
     /** A condition and its step are mostly of one key. */
     private ByteString foundKey;
@@ -172,9 +181,26 @@ public final class TransactionEvaluator {
                 return null;
             }
         }
-        checkSize();
-        drafts.forEach(this::addChange);
-        return new TxnResult(true, !changes.isEmpty(), isSettled(), false, 0, null, steps, nowMillis);
+        return listChanges(budget)
+                ? new TxnResult(true, !changes.isEmpty(), isSettled(), false, 0, null, steps, nowMillis)
+                : null;
+    }
+
+    /** Returns false if the budget ran out first. */
+    private boolean listChanges(TurnBudget budget) throws TooLargeException {
+        if (unlisted == null) {
+            checkSize();
+            unlisted = drafts.entrySet().iterator();
+        }
+        while (unlisted.hasNext()) {
+            Map.Entry<ByteString, Draft> next = unlisted.next();
+            addChange(next.getKey(), next.getValue());
+            budget.spend(TurnBudget.ITEM_BYTES);
+            if (budget.isSpent() && unlisted.hasNext()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private TxnResult failed(int at, ByteString key) {
@@ -212,12 +238,13 @@ public final class TransactionEvaluator {
 
     /** Null if the transaction fails by it. */
     private TxnResult.Step take(KeyStep step) throws TooLargeException {
-        boolean isSkipped = firstFailing(step.getConditionsList()) >= 0;
+        boolean isSkipped = firstFailing(step.getConditionsList()) >= 0
+                || (Transactions.hasSource(step) && find(step.getSource()) == null);
         KeyState before = find(step.getKey());
         VersionedValue previous = step.getReturnPrevious() ? version(step.getKey(), before) : null;
         String sum = isSkipped ? "" : sum(step, before);
         answerBytes += (previous == null ? 0 : previous.bytes()) + (sum == null ? 0 : sum.length());
-        if (answerBytes > Limits.ANSWER_BYTES_MAX) {
+        if (answerBytes > Limits.answerBytesMax(request.getStepsCount())) {
             throw new TooLargeException(Limits.ANSWER_TOO_LARGE);
         }
         if (isSkipped || sum == null) {
@@ -226,16 +253,23 @@ public final class TransactionEvaluator {
                     : null;
         }
         KeyState after = after(step, before, sum);
-        if (after != before) {
-            drafts.computeIfAbsent(step.getKey(), unused -> new Draft(before)).after = after;
+        change(step.getKey(), before, after);
+        if (step.getKind() == StepKind.MOVE) {
+            change(step.getSource(), find(step.getSource()), null);
         }
         long number = switch (step.getKind()) {
             case ADD -> Long.parseLong(sum);
-            case GET, APPEND -> length(step.getKey(), after);
+            case GET, APPEND, SET_RANGE -> length(step.getKey(), after);
             default -> 0;
         };
         String decimal = step.getKind() == StepKind.ADD_DECIMAL ? sum : "";
         return new TxnResult.Step(false, after != before, revision(after), deadline(after), number, decimal, previous);
+    }
+
+    private void change(ByteString key, KeyState before, KeyState after) {
+        if (after != before) {
+            drafts.computeIfAbsent(key, unused -> new Draft(before)).after = after;
+        }
     }
 
     private String sum(KeyStep step, KeyState before) {
@@ -272,8 +306,36 @@ public final class TransactionEvaluator {
                 before == null || deadline == before.deadlineMillis
                         ? before
                         : new KeyState(before.revision, deadline, before.keepsValue, before.written);
+            case COPY, MOVE -> {
+                KeyState source = find(step.getSource());
+                yield written(key, false, copyOf(step.getSource(), source), source.deadlineMillis);
+            }
+            case SET_RANGE -> written(key, false, overwritten(step, before), deadline(before));
             case STEP_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a step of no kind");
         };
+    }
+
+    private ByteString overwritten(KeyStep step, KeyState before) throws TooLargeException {
+        ByteString old = before == null ? ByteString.EMPTY : copyOf(step.getKey(), before);
+        int from = (int) step.getAmount();
+        int to = from + step.getValue().size();
+        if (from > old.size()) {
+            countCopied(from - old.size());
+            old = old.concat(UnsafeByteOperations.unsafeWrap(new byte[from - old.size()]));
+        }
+        return old.substring(0, from).concat(step.getValue()).concat(old.substring(Math.min(to, old.size())));
+    }
+
+    private ByteString copyOf(ByteString key, KeyState state) throws TooLargeException {
+        countCopied(state.keepsValue ? length(key, state) : 0);
+        return value(key, state);
+    }
+
+    private void countCopied(int bytes) throws TooLargeException {
+        copiedBytes += bytes;
+        if (copiedBytes > COPIED_BYTES_MAX) {
+            throw tooMuch("copies", COPIED_BYTES_MAX);
+        }
     }
 
     /** 0 for none, -1 for one that does not lie ahead. */
@@ -329,11 +391,17 @@ public final class TransactionEvaluator {
     private void checkSize() throws TooLargeException {
         long writtenBytes = 0;
         long renewedBytes = 0;
+        int changedKeys = 0;
         for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
             Operation operation = each.getValue().operation();
             int length = operation == null ? 0 : length(each.getKey(), each.getValue().after);
             writtenBytes += (operation == null ? 0 : each.getKey().size()) + (operation == Operation.SET ? length : 0);
             renewedBytes += operation == Operation.EXPIRE ? length : 0;
+            changedKeys += operation == null ? 0 : 1;
+        }
+        if (changedKeys > Limits.ATOMIC_KEYS_MAX) {
+            throw new TooLargeException("the transaction changes " + changedKeys + " keys; at most "
+                    + Limits.ATOMIC_KEYS_MAX + " are allowed");
         }
         if (writtenBytes > valueBytesMax + Limits.KEY_BYTES_MAX) {
             throw tooMuch("writes", (long) valueBytesMax + Limits.KEY_BYTES_MAX);

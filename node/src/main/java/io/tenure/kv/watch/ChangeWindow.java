@@ -10,6 +10,7 @@ import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.KeyValue;
 import io.tenure.storage.entry.LineParser;
 import io.tenure.storage.entry.Operation;
+import io.tenure.storage.entry.SessionTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,7 +29,10 @@ final class ChangeWindow {
         /** Null for a deletion. */
         private final byte[] keyValue;
 
-        private KeyChange(long index, byte[] key, byte[] keyValue) {
+        private final boolean isExpired;
+
+        private KeyChange(long index, byte[] key, byte[] keyValue, boolean isExpired) {
+            this.isExpired = isExpired;
             this.index = index;
             this.key = key;
             this.keyValue = keyValue;
@@ -46,7 +50,8 @@ final class ChangeWindow {
             }
             return KeyState.newBuilder()
                     .setKey(UnsafeByteOperations.unsafeWrap(key))
-                    .setVersion(version);
+                    .setVersion(version)
+                    .setExpired(isExpired);
         }
     }
 
@@ -84,11 +89,16 @@ final class ChangeWindow {
     /** Takes the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
+        // A leader changes keys on its own only to delete those that have expired.
+        boolean isExpiry = entry.session() == SessionTag.LEADER;
         for (boolean more = parser.hasChange(); more; more = parser.nextChange()) {
             if (parser.change() != Operation.EXPIRE) {
                 byte[] keyValue = parser.keyValue();
                 KeyChange change = new KeyChange(
-                        lastIndex + 1, KeyValue.keyBytes(keyValue), parser.change() == Operation.SET ? keyValue : null);
+                        lastIndex + 1,
+                        KeyValue.keyBytes(keyValue),
+                        parser.change() == Operation.SET ? keyValue : null,
+                        isExpiry);
                 changes.add(change);
                 bytes += change.bytes();
                 changed.accept(change.key);

@@ -13,7 +13,7 @@ import io.tenure.storage.entry.LineEncoder;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The upgrade to format 3, which the first change of members or users needs. Confined to the Raft agent's thread. */
+/** The upgrade to format 3, which changes of members or users and large transactions need. Confined to the Raft agent's thread. */
 public final class FormatUpgrade {
     private final int self;
     private final Raft raft;
@@ -57,7 +57,7 @@ public final class FormatUpgrade {
     }
 
     /** An older node responds, but is sent nothing after the upgrade. If the commit needed it, all writes would wait. */
-    Obstacle obstacle() {
+    public Obstacle obstacle() {
         Configuration current = raft.configuration();
         return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
                 ? null
@@ -74,8 +74,10 @@ public final class FormatUpgrade {
             step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
         }
         if (upgradeTerm != raft.currentTerm()) {
-            upgradeTerm = raft.currentTerm();
+            long lastIndex = raft.log().lastIndex();
             step.accept(new Input.Administer(LineEncoder.formatUpgrade(Format.THIRD, raft.currentTerm())));
+            // The core appends nothing during a leadership transfer, which may yet be abandoned.
+            upgradeTerm = raft.log().lastIndex() > lastIndex ? raft.currentTerm() : upgradeTerm;
         }
     }
 }

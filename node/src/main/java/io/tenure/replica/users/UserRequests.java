@@ -45,6 +45,10 @@ public final class UserRequests {
         return lines;
     }
 
+    public FormatUpgrade upgrade() {
+        return upgrade;
+    }
+
     /** Returns the leader's response; {@code step} passes an input to the core. */
     public Response serve(long ticket, UsersRequest request, Consumer<Input> step) {
         if (!dialsTls) {

@@ -16,8 +16,11 @@ public final class Format {
     /** Deletions, transactions, expiry, any bytes and revisions. */
     public static final int SECOND = 2;
 
-    /** {@code MEMBERS} and {@code USER}, and the index of a restore in snapshots. */
+    /** {@code MEMBERS} and {@code USER}, larger transactions, and the index of a restore in snapshots. */
     public static final int THIRD = 3;
+
+    /** The changes of one {@code TXN} before format 3. */
+    public static final int SECOND_CHANGES_MAX = 1000;
 
     /** The newest format that this version reads. */
     public static final int LATEST = THIRD;
@@ -40,7 +43,10 @@ public final class Format {
         return isUpgrade ? entry.bytes()[entry.offset() + digitAt] - '0' : 0;
     }
 
-    /** Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. */
+    /**
+     * Whether the entry needs format 3. Unlike {@link #of}, this parses nothing. It misses a large {@code TXN}, but a node that is not sent
+     * {@code FORMAT 3} accepts no entry after it.
+     */
     public static boolean isThird(Entry entry) {
         return entry.keyHash() == Entry.MANY_KEYS
                 && (Operation.MEMBERS.begins(entry) || Operation.USER.begins(entry) || upgradeOf(entry) == THIRD);

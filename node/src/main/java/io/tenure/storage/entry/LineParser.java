@@ -190,6 +190,7 @@ public final class LineParser {
         if (count == 1) {
             throw malformed(start, "a TXN must have more than one change");
         }
+        format = count > Format.SECOND_CHANGES_MAX ? Format.THIRD : format;
     }
 
     private void parseChangeAt(int from) {
@@ -209,7 +210,7 @@ public final class LineParser {
         operationEnd = valueEnd;
         deadlineMillis = found == Operation.EXPIRE ? parseNextNumber("deadline") : 0;
         if (found == Operation.SET && standsAt(valueEnd + 1, Operation.UNTIL)) {
-            format = Format.SECOND;
+            format = Math.max(format, Format.SECOND);
             operationEnd += Operation.UNTIL.length();
             deadlineMillis = parseNextNumber("deadline");
             if (deadlineMillis == 0) {
@@ -242,7 +243,7 @@ public final class LineParser {
         keyLength = prepared.decodedStart(key + 1) - decodedStart;
         valueLength = prepared.decodedStart(last + 1) - decodedStart - keyLength;
         valueEnd = prepared.lineEnd(last);
-        format = decoder.isBinary() ? Format.SECOND : format;
+        format = decoder.isBinary() ? Math.max(format, Format.SECOND) : format;
         return true;
     }
 
@@ -418,7 +419,7 @@ public final class LineParser {
                     ? malformed(from, "the " + name + " is empty; an empty string must be written as \\e")
                     : problemAt(stop, fieldEnd, name);
         }
-        format = decoder.isBinary() ? Format.SECOND : format;
+        format = decoder.isBinary() ? Math.max(format, Format.SECOND) : format;
         return stop;
     }
 

@@ -7,6 +7,7 @@ import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
+import io.tenure.api.redis.keys.Databases;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.cluster.ClusterView;
@@ -14,6 +15,7 @@ import io.tenure.cluster.RedisAddresses;
 import io.tenure.config.Settings;
 import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.protocol.HostPort;
 import io.tenure.server.TenureNode;
 import io.tenure.transport.ClientMemory;
@@ -109,6 +111,8 @@ final class LaggingFollowerTest {
                 forwarder,
                 follower.status::get,
                 member -> RedisAddresses.NONE,
+                Databases.ONLY_ZERO,
+                new StateMachine(),
                 () -> 1,
                 () -> 0);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);

@@ -7,10 +7,12 @@ import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
+import io.tenure.kv.store.StateMachine;
 import io.tenure.model.DiskSpace;
 import io.tenure.model.NodeStatus;
 import io.tenure.protocol.HostPort;
@@ -54,6 +56,8 @@ final class Planning {
                 null,
                 () -> status,
                 member -> RedisAddresses.NONE,
+                Databases.ONLY_ZERO,
+                new StateMachine(),
                 () -> 1,
                 () -> 0);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);

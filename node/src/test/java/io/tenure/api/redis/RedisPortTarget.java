@@ -2,11 +2,11 @@ package io.tenure.api.redis;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.tenure.api.redis.command.Glob;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.ProtocolException;
 import io.tenure.api.redis.resp.Reply;

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.api.redis.command.Sha1;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.KeyRange;
 import io.tenure.client.Versioned;
+import io.tenure.client.Watch;
 import io.tenure.server.ClusterWithPorts;
 import java.io.EOFException;
 import java.io.IOException;
@@ -89,6 +92,40 @@ final class RedisPortTest {
             TTL a | :-1
             PEXPIREAT a 1 | :1
             EXISTS a | :0
+            RENAME r s | -ERR no such key
+            RENAMENX r r | -ERR no such key
+            COPY r s | :0
+            GETRANGE r 0 -1 | ""
+            SETRANGE r 5 "" | :0
+            MEMORY USAGE r | nil
+            SET r hello EX 500 | +OK
+            RENAME r r | +OK
+            RENAMENX r r | :0
+            RENAMENX r n | :0
+            RENAME r s | +OK
+            TOUCH r s s | :2
+            COPY s s | -ERR source and destination objects are the same
+            COPY s n | :0
+            COPY s r SOON | -ERR syntax error
+            COPY s r DB 0 | :1
+            SETRANGE r 1 ipp | :5
+            SETRANGE r 3 "py!" | :6
+            GETRANGE r 1 -2 | "ippy"
+            GETRANGE r -100 100 | "hippy!"
+            GETRANGE r -1 -5 | ""
+            GETRANGE r 6 9 | ""
+            SETRANGE r -1 x | -ERR offset is out of range
+            SETRANGE r 65536 x | -ERR string exceeds maximum allowed size of 65536 bytes (limits.valueBytesMax)
+            TTL r | :<490..500>
+            MEMORY USAGE r SAMPLES 0 | :<40..200>
+            MEMORY DOCTOR | -ERR unknown subcommand 'DOCTOR'
+            RENAMENX r t | :1
+            MGET r s t | [nil, "hello", "hippy!"]
+            SETRANGE r 2 x | :3
+            COPY r t REPLACE | :1
+            TTL t | :-1
+            GETRANGE t 2 2 | "x"
+            DEL r s t | :3
             SETEX a 100 me | +OK
             EVAL "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) else return 0 end" 1 a me 799000 | :1
             TTL a | :<790..799>
@@ -165,6 +202,54 @@ final class RedisPortTest {
                 .containsExactly(linesBefore + 1L);
     }
 
+    @Test
+    void aDatabaseIsAKeyPrefix() throws IOException {
+        String script = """
+                SET k zero | +OK
+                SELECT 2 | +OK
+                GET k | nil
+                MSET k two l k | +OK
+                GET k | "two"
+                RENAME l m | +OK
+                COPY k k DB 3 | :1
+                COPY k k DB 1 | -ERR DB index is out of range
+                KEYS * | ["k", "m"]
+                SCAN 0 MATCH m* | ["0", ["m"]]
+                DBSIZE | :2
+                EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 m k | :1
+                WATCH k | +OK
+                SET k 2 | +OK
+                MULTI | +OK
+                EXEC | nil
+                MULTI | +OK
+                GET k | +QUEUED
+                SELECT 3 | +QUEUED
+                GET k | +QUEUED
+                EXEC | ["2", +OK, "two"]
+                FLUSHDB | +OK
+                RESET | +RESET
+                KEYS * | ["app/db2/k", "k"]
+                SELECT 3 | +OK
+                FLUSHALL | +OK
+                SELECT 0 | +OK
+                DBSIZE | :0
+                """;
+        play(connect(cluster.redisPort(cluster.leader())), script);
+        playAtOnce(atFollower(), script);
+    }
+
+    @Test
+    void aWatchReportsWhetherAKeyHasExpired() throws Exception {
+        Watch watch = cluster.client().watch(KeyRange.prefix("w"));
+        play(atFollower(), "SET w1 v | +OK\nDEL w1 | :1\nSET w2 v PX 20 | +OK");
+        List<KeyEntry> changes = new ArrayList<>();
+        ClusterWithPorts.await("four changes", () -> {
+            changes.addAll(watch.next().entries());
+            return changes.size() >= 4;
+        });
+        assertThat(changes).map(KeyEntry::isExpired).containsExactly(false, false, false, true);
+    }
+
     @ParameterizedTest
     @EnumSource
     void ruleHolds(RedisRule rule, @TempDir Path other) throws Exception {
@@ -235,7 +320,7 @@ final class RedisPortTest {
                 KEYS *r:2?99 | ["user:2099", "user:2199", "user:2299", "user:2399", "user:2499"]
                 SCAN 17 | -ERR invalid cursor: <text>
                 SCAN 0 TYPE list | ["0", []]
-                MGET %1$s | -ERR a read of 2500 keys; at most 1000 are allowed
+                EXISTS %1$s | :2500
                 DEL absent %1$s | :2500
                 KEYS * | ["z"]
                 """.formatted(String.join(" ", keys)));

@@ -46,14 +46,14 @@ final class RedisRightsTest {
             """
             get app/k; mget free/k app/k; strlen app/k; exists free/k app/k; type app/k; ttl app/k; pttl app/k; expiretime app/k;
             pexpiretime app/k; watch free/k app/k; keys app/*; scan 0 match app/*; scan 0 match free/* match app/*;
-            scan 0 match app/* type hash""",
+            scan 0 match app/* type hash; getrange app/k 0 1; touch free/k app/k; memory usage app/k; copy app/k free/c replace""",
             Need.WRITE,
             """
             set app/k 1; set app/k 1 nx get; set app/k 1 ifeq guess; setnx app/k 1; setex app/k 99 1; psetex app/k 99000 1;
             mset free/k 1 app/k 1; msetnx free/m 1 app/m 1; getset app/k 1; getex app/k persist; append app/k 1; incr app/k; decr app/k;
             incrby app/k 0; decrby app/k 1; incrbyfloat app/k 1; expire app/k 99; pexpire app/k 99000; expireat app/k 9999999999;
             pexpireat app/k 9999999999000; persist app/k; eval "%s" 1 app/k guess; evalsha %s 1 app/k guess; delifeq app/k guess;
-            delex app/k ifeq guess; getdel app/k; del free/k app/k; unlink free/k app/k""".formatted(RELEASE, sha1(RELEASE)),
+            setrange app/k 0 1; copy free/k app/c; rename free/k app/c; renamenx app/c free/k; delex app/k ifeq guess; getdel app/k; del free/k app/k; unlink free/k app/k""".formatted(RELEASE, sha1(RELEASE)),
             Need.READ_ALL,
             "dbsize; keys *; keys app*; keys [a]pp/*; keys ?pp/*; scan 0; scan 0 match app/* match *",
             Need.WRITE_ALL,
@@ -328,6 +328,51 @@ final class RedisRightsTest {
                             Stream.concat(words.stream(), Stream.of("other/k")).toArray(String[]::new)))
                     .startsWith("-NOPERM ");
             assertThat(client.call(words.toArray(String[]::new))).isEqualTo(":1");
+        }
+    }
+
+    @Test
+    void aDatabaseNeedsTheRightsOfItsPrefix() throws IOException {
+        try (RespClient client = connect(Visitor.WRITER)) {
+            Dialogue.play(client, """
+                    select 2 | +OK
+                    set k 1 | +OK
+                    get k | "1"
+                    keys * | ["k"]
+                    dbsize | :1
+                    copy k k db 3 | -NOPERM <text>
+                    flushall | -NOPERM <text>
+                    flushdb | +OK
+                    select 3 | +OK
+                    get app/k | -NOPERM <text>
+                    flushdb | -NOPERM <text>
+                    multi | +OK
+                    select 2 | +QUEUED
+                    set k 1 | +QUEUED
+                    exec | [+OK, +OK]
+                    multi | +OK
+                    select 3 | +QUEUED
+                    set app/k 1 | +QUEUED
+                    exec | -NOPERM <text>""");
+        }
+    }
+
+    @Test
+    void theSourceOfACopyOrMoveIsCheckedWhereTheTransactionIsServed() throws IOException {
+        try (RespClient client = connect(Visitor.OTHER_WRITER)) {
+            // After a queued SELECT, only the transaction as a whole is checked.
+            for (String command : List.of("copy", "rename")) {
+                Dialogue.play(client, """
+                        multi | +OK
+                        select 0 | +QUEUED
+                        %s app/k other/stolen | +QUEUED
+                        exec | -NOPERM <text>""".formatted(command));
+            }
+        }
+        try (RespClient client = connect(Visitor.READER)) {
+            Dialogue.play(
+                    client,
+                    "multi | +OK\nselect 0 | +QUEUED\nrename app/k free/stolen | +QUEUED\nexec | -NOPERM <text>");
         }
     }
 

@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -69,6 +71,9 @@ final class Loads {
         }
         client.setAll(small);
         client.setAll(longKeys);
+        client.setAll(IntStream.range(0, Limits.ATOMIC_KEYS_MAX)
+                .boxed()
+                .collect(Collectors.toMap(i -> "many" + i, i -> "v".repeat(80))));
     }
 
     static List<Load> all() {
@@ -183,8 +188,38 @@ final class Loads {
                 both("redis-get-pipelined", MANY, TextCaller.redis(Collections.nCopies(500, words("GET", "s")))),
                 both("redis-exists-1000", SOME, TextCaller.redis(List.of(exists))),
                 both("redis-multi-1000", SOME, TextCaller.redis(multi)),
+                both("redis-mget-10000", FEW, TextCaller.redis(List.of(withManyKeys("MGET")))),
+                both("redis-mset-10000", FEW, TextCaller.redis(List.of(withManyKeys("MSET", "v".repeat(80))))),
+                both(
+                        "redis-multi-10000",
+                        FEW,
+                        TextCaller.redis(multi(List.of(), key -> words("SETEX", key, "3600", "v".repeat(70))))),
+                both(
+                        "redis-mset-expire-10000",
+                        FEW,
+                        TextCaller.redis(multi(
+                                List.of(withManyKeys("MSET", "v".repeat(40))), key -> words("EXPIRE", key, "3600")))),
                 both("redis-keys-pattern", SOME, TextCaller.redis(List.of(words("KEYS", "*" + "a".repeat(10) + "b")))),
                 both("redis-client-list", MANY, TextCaller.redis(List.of(words("CLIENT", "LIST")))));
+    }
+
+    private static List<ByteString> withManyKeys(String command, String... afterEachKey) {
+        List<ByteString> words = new ArrayList<>(words(command));
+        for (int i = 0; i < Limits.ATOMIC_KEYS_MAX; i++) {
+            words.add(text("many" + i));
+            words.addAll(words(afterEachKey));
+        }
+        return words;
+    }
+
+    /** A transaction of these commands, followed by one for each of the most keys that it may change. */
+    private static List<List<ByteString>> multi(
+            List<List<ByteString>> first, Function<String, List<ByteString>> ofKey) {
+        List<List<ByteString>> commands = new ArrayList<>(List.of(words("MULTI")));
+        commands.addAll(first);
+        IntStream.range(0, Limits.ATOMIC_KEYS_MAX).forEach(i -> commands.add(ofKey.apply("many" + i)));
+        commands.add(words("EXEC"));
+        return commands;
     }
 
     private static List<Load> http() {

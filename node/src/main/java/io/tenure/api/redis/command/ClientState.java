@@ -1,5 +1,7 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.keys.Database;
+
 /** What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws away. */
 public final class ClientState {
     /** After READONLY, a follower serves the reads of this connection. */
@@ -8,8 +10,13 @@ public final class ClientState {
     /** After Valkey's CLIENT CAPA redirect. */
     boolean takesRedirects;
 
-    /** The client may believe that it uses another database, so it must not touch the keys of database 0. */
+    /** The client may believe that it uses another database, so it must not touch any keys. */
     public boolean hasSelectFailed;
+
+    public Database database;
+
+    /** Whether commands are being planned as parts of one transaction. */
+    boolean isDraft;
 
     String name = "";
     String libraryName = "";
@@ -18,12 +25,14 @@ public final class ClientState {
     /** Shared by all connections of a listener. */
     LoadedScripts scripts;
 
-    ClientState(LoadedScripts scripts) {
+    ClientState(LoadedScripts scripts, Database database) {
+        this.database = database;
         this.scripts = scripts;
     }
 
     ClientState draft() {
-        ClientState draft = new ClientState(scripts.draft());
+        ClientState draft = new ClientState(scripts.draft(), database);
+        draft.isDraft = true;
         draft.readsHere = readsHere;
         draft.takesRedirects = takesRedirects;
         draft.hasSelectFailed = hasSelectFailed;
@@ -36,6 +45,7 @@ public final class ClientState {
     /** Publishes the scripts of this draft, and returns it as the state to continue with. */
     ClientState commit() {
         scripts = scripts.commit();
+        isDraft = false;
         return this;
     }
 

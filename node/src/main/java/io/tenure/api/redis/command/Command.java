@@ -1,9 +1,10 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.keys.Database;
+import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
-import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.KeySpan;
 import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
@@ -18,6 +19,14 @@ import java.util.function.Function;
  */
 record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Handler handler) {
     private static final Set<String> ON_ALL_KEYS = Set.of("scan", "keys", "dbsize", "flushdb", "flushall");
+
+    /** The handler sees the keys as they are stored. A script gets its keys unchanged, because it passes them to other commands. */
+    Command {
+        Handler ofStoredKeys = handler;
+        if (keys.first() != 0 && !keys.equals(Keys.OF_SCRIPT)) {
+            handler = (session, request) -> ofStoredKeys.plan(session, keys.stored(session, request));
+        }
+    }
 
     /** How a command accesses data, and how it is handled between MULTI and EXEC. */
     enum Kind {
@@ -35,11 +44,20 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
     record Keys(int first, int last, int step) {
         static final Keys NONE = new Keys(0, 0, 0);
         static final Keys FIRST = new Keys(1, 1, 1);
+        static final Keys SECOND = new Keys(2, 2, 1);
+        static final Keys FIRST_TWO = new Keys(1, 2, 1);
         static final Keys ALL = new Keys(1, -1, 1);
         static final Keys PAIRS = new Keys(1, -1, 2);
 
         /** Behind the script and their number. */
         static final Keys OF_SCRIPT = new Keys(3, 3, 1);
+
+        /** Adds the prefix of the connection's database to the keys. */
+        Request stored(Session session, Request request) {
+            return request.withKeyPrefix(
+                    session.state.database.prefix(),
+                    place -> place >= first && (last < 0 || place <= last) && (place - first) % step == 0);
+        }
     }
 
     /**
@@ -55,22 +73,38 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         WRITE_KEYS,
         /** On all keys that start with the literal prefix of the command's pattern. */
         READ_PATTERN,
+        /** To read the first key, and to write the second. */
+        COPY,
+        /** On all keys of the selected database. */
         READ_ALL,
-        WRITE_ALL;
+        WRITE_ALL,
+        WRITE_ALL_DATABASES;
 
         static final Needs TO_READ_ALL = visitor -> visitor.readsRange(KeySpan.getDefaultInstance());
         static final Needs TO_WRITE_ALL = visitor -> visitor.writesRange(KeySpan.getDefaultInstance());
 
         /** The needs of a request of valid arity. {@link #NONE} declares nothing, so it must not be checked. */
-        Needs of(Keys keys, Request request) {
+        Needs of(Session session, Keys keys, Request request) {
+            Database database = session.state.database;
             return switch (this) {
                 case NONE -> visitor -> {};
                 case IDENTITY -> Needs.of(Privilege.IDENTITY);
-                case READ_KEYS, WRITE_KEYS -> visitor -> visitKeys(keys, request, visitor);
+                case READ_KEYS, WRITE_KEYS -> visitor -> visitKeys(keys, keys.stored(session, request), visitor);
                 case READ_PATTERN ->
-                    visitor -> visitor.readsRange(Spans.ofPrefix(new Glob(Keyspace.patternOf(request)).prefix()));
-                case READ_ALL -> TO_READ_ALL;
-                case WRITE_ALL -> TO_WRITE_ALL;
+                    visitor -> visitor.readsRange(database.rangeOf(new Glob(Keyspace.patternOf(request))));
+                case COPY ->
+                    visitor -> {
+                        visitor.reads(database.storedKey(request.bytes(1)));
+                        visitor.writes(KeyCommands.targetOfCopy(session, request));
+                    };
+                case READ_ALL -> visitor -> visitor.readsRange(database.range());
+                case WRITE_ALL -> visitor -> visitor.writesRange(database.range());
+                case WRITE_ALL_DATABASES ->
+                    visitor -> session.port()
+                            .node()
+                            .databases()
+                            .disjoint()
+                            .forEach(each -> visitor.writesRange(each.range()));
             };
         }
 

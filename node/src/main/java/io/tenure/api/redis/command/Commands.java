@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -22,7 +23,10 @@ public final class Commands {
             Set.of("subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset");
 
     /** An MSET of as many keys as a transaction takes. Planning a longer command would hold up the event loop. */
-    static final int WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
+    static final int WORDS_MAX = 1 + 2 * Limits.ATOMIC_KEYS_MAX;
+
+    /** The replies of commands such as COMMAND INFO are built in one step. */
+    private static final int KEYLESS_WORDS_MAX = 1 + 2 * Limits.KEYS_A_REQUEST_MAX;
 
     /** These are planned in parts, so they may be longer. */
     private static final Set<String> DELETIONS = Set.of("del", "unlink");
@@ -105,22 +109,35 @@ public final class Commands {
                 && !session.multi().hasQueuedSelect()) {
             return CommandException.afterFailedSelect();
         }
-        if (request.count() > WORDS_MAX && !DELETIONS.contains(command.name())) {
+        if (request.count() > wordsMax(command)) {
             return tooLong(request, command);
         }
-        CommandException denial = command.rights() == Rights.NONE
+        // After a queued SELECT, the stored keys are not known yet. The transaction is checked as a whole when it is
+        // sent.
+        Rights rights = session.multi().hasQueuedSelect() && command.touchesKeys() ? Rights.IDENTITY : command.rights();
+        CommandException denial = rights == Rights.NONE
                 ? null
-                : session.login().refusal(command.name(), command.rights().of(command.keys(), request));
+                : session.login().refusal(command.name(), rights.of(session, command.keys(), request));
         return denial != null ? denial : redirection(session, request, command);
+    }
+
+    private static int wordsMax(Command command) {
+        if (DELETIONS.contains(command.name())) {
+            return Integer.MAX_VALUE;
+        }
+        if (command.keys().equals(Command.Keys.ALL)) {
+            return 1 + Limits.ATOMIC_KEYS_MAX;
+        }
+        return command.keys().first() == 0 ? KEYLESS_WORDS_MAX : WORDS_MAX;
     }
 
     private static CommandException tooLong(Request request, Command command) {
         int arguments = request.count() - 1;
         return new CommandException(
                 command.kind() == Command.Kind.READ
-                        ? "ERR a read of " + arguments + " keys; at most " + Limits.KEYS_A_REQUEST_MAX + " are allowed"
-                        : "ERR '" + command.name() + "' with " + arguments + " arguments; at most " + (WORDS_MAX - 1)
-                                + " are allowed");
+                        ? "ERR a read of " + arguments + " keys; at most " + Limits.ATOMIC_KEYS_MAX + " are allowed"
+                        : "ERR '" + command.name() + "' with " + arguments + " arguments; at most "
+                                + (wordsMax(command) - 1) + " are allowed");
     }
 
     private static CommandException redirection(Session session, Request request, Command command) {

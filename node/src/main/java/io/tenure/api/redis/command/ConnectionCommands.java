@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Database;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -70,14 +71,20 @@ final class ConnectionCommands {
         return (Task.Job) () -> session.login().authenticate(user, token).thenApply(done -> Reply.OK);
     }
 
-    /** Many clients ignore the error, and would then overwrite or flush the keys of database 0. */
+    /** Many clients ignore the error, and would then overwrite or flush the keys of another database. */
     private static Reply select(Session session, Request request) {
         session.state.hasSelectFailed = true;
-        if (request.integer(1) != 0) {
-            throw new CommandException("ERR DB index is out of range");
-        }
+        session.state.database = database(session, request, 1);
         session.state.hasSelectFailed = false;
         return Reply.OK;
+    }
+
+    static Database database(Session session, Request request, int place) {
+        Database database = session.port().node().databases().get(request.integer(place));
+        if (database == null) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        return database;
     }
 
     private static CompletableFuture<Reply> hello(Session session, Request request) {

@@ -59,10 +59,9 @@ final class Exec implements Task.Unfinished {
         steps.addAll(plan.steps());
         heldBytes += plan.heldBytes();
         mayChangeState |= next.command.mayChangeState();
-        return steps.size() <= Limits.KEYS_A_REQUEST_MAX
+        return steps.size() <= Limits.STEPS_MAX
                 ? this
-                : Plan.of(new Reply.Failure(
-                        "ERR a transaction of more than " + Limits.KEYS_A_REQUEST_MAX + " steps; split it"));
+                : Plan.of(new Reply.Failure("ERR a transaction of more than " + Limits.STEPS_MAX + " steps; split it"));
     }
 
     /** As in Redis, a command whose arguments are wrong fails alone. */

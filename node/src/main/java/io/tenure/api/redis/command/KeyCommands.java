@@ -3,18 +3,21 @@ package io.tenure.api.redis.command;
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Keys;
 import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Database;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.kv.store.DataMemory;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Implements the commands that test for keys, delete them or manage their expiry. */
+/** Implements the commands that test for keys, delete, rename or copy them, or manage their expiry. */
 final class KeyCommands {
     private static final Set<String> EXPIRE_OPTIONS = Set.of("nx", "xx", "gt", "lt");
 
@@ -23,6 +26,11 @@ final class KeyCommands {
     static List<Command> all() {
         return List.of(
                 Command.read("exists", -2, Keys.ALL, KeyCommands::exists),
+                Command.read("touch", -2, Keys.ALL, KeyCommands::exists),
+                new Command("memory", -2, Command.Kind.READ, Keys.SECOND, Rights.READ_KEYS, KeyCommands::memoryUsage),
+                Command.write("rename", 3, Keys.FIRST_TWO, request -> rename(request, true)),
+                Command.write("renamenx", 3, Keys.FIRST_TWO, request -> rename(request, false)),
+                new Command("copy", -3, Command.Kind.WRITE, Keys.FIRST_TWO, Rights.COPY, KeyCommands::copy),
                 Command.read("type", 2, Keys.FIRST, KeyCommands::type),
                 new Command("del", -2, Command.Kind.WRITE, Keys.ALL, Rights.WRITE_KEYS, KeyCommands::delete),
                 new Command("unlink", -2, Command.Kind.WRITE, Keys.ALL, Rights.WRITE_KEYS, KeyCommands::delete),
@@ -54,10 +62,82 @@ final class KeyCommands {
                 results -> new Reply.Status(results.present(0) ? "string" : "none"));
     }
 
-    /** Caches clear themselves by one DEL of all their keys: what no transaction holds goes in several. */
+    /** The reply is what the key counts against the node's limit on data. */
+    private static Plan memoryUsage(Session session, Request request) {
+        if (!request.word(1).equals("usage")) {
+            throw Command.unknownSubcommand(request);
+        }
+        Command.requireCount(request, 3, 5);
+        if (request.count() > 3
+                && (request.count() != 5 || !request.word(3).equals("samples") || request.integer(4) < 0)) {
+            throw CommandException.syntax();
+        }
+        ByteString key = request.bytes(2);
+        DataMemory memory = session.port().node().data();
+        return Plan.of(Steps.of(StepKind.GET, key), results -> {
+            StepReply found = results.step(0);
+            long ttlBytes = found.getDeadlineMillis() == 0 ? 0 : memory.deadlineBytes(key.size());
+            return results.present(0)
+                    ? Reply.of(memory.addedBytes(key.size(), (int) found.getNumber()) + ttlBytes)
+                    : Reply.NULL;
+        });
+    }
+
+    /** It has a step for each key that it changes, so that a pipeline changes no more keys than it has steps. */
+    private static Plan rename(Request request, boolean replaces) {
+        ByteString source = request.bytes(1);
+        ByteString target = request.bytes(2);
+        KeyStep look = Steps.of(StepKind.GET, source).build();
+        boolean moves = !source.equals(target);
+        return Plan.of(
+                moves ? List.of(look, transfer(StepKind.MOVE, source, target, replaces)) : List.of(look), results -> {
+                    boolean isMoved = moves && results.changed(1);
+                    if (!isMoved && !results.present(0)) {
+                        throw new CommandException("ERR no such key");
+                    }
+                    return replaces ? Reply.OK : Reply.of(isMoved);
+                });
+    }
+
+    private static Plan copy(Session session, Request request) {
+        ByteString source = request.bytes(1);
+        ByteString target = targetOfCopy(session, request.withoutKeyPrefix());
+        if (source.equals(target)) {
+            throw new CommandException("ERR source and destination objects are the same");
+        }
+        boolean replaces = false;
+        for (int place = 3; place < request.count(); place++) {
+            if (request.word(place).equals("replace")) {
+                replaces = true;
+            } else if (!request.word(place).equals("db") || ++place == request.count()) {
+                throw CommandException.syntax();
+            }
+        }
+        return Plan.of(
+                List.of(transfer(StepKind.COPY, source, target, replaces)), results -> Reply.of(results.changed(0)));
+    }
+
+    /** The stored key that COPY writes, which may be in another database. */
+    static ByteString targetOfCopy(Session session, Request request) {
+        Database database = session.state.database;
+        for (int place = 3; place + 1 < request.count(); place++) {
+            database = request.word(place).equals("db")
+                    ? ConnectionCommands.database(session, request, ++place)
+                    : database;
+        }
+        return database.storedKey(request.bytes(2));
+    }
+
+    private static KeyStep transfer(StepKind kind, ByteString source, ByteString target, boolean replaces) {
+        KeyStep.Builder step = Steps.of(kind, target).setSource(source);
+        return (replaces ? step : step.addConditions(Steps.when(target).setPresent(false))).build();
+    }
+
+    /** Caches clear themselves by one DEL of all their keys: outside MULTI, a large one runs in batches, which every version accepts. */
     private static Task delete(Session session, Request request) {
         List<ByteString> keys = request.from(1);
-        if (keys.size() > Limits.KEYS_A_REQUEST_MAX) {
+        boolean isAtomic = session.state.isDraft;
+        if (keys.size() > (isAtomic ? Limits.ATOMIC_KEYS_MAX : Limits.KEYS_A_REQUEST_MAX)) {
             return deleteInParts(session, keys);
         }
         List<KeyStep> steps = Steps.each(StepKind.DELETE, keys, false);
@@ -69,7 +149,9 @@ final class KeyCommands {
                 results -> Reply.of(IntStream.range(0, steps.size())
                         .filter(place -> results.step(place).getChanged())
                         .count()));
-        return TransactionSize.of(whole).fits(session.port().valueBytesMax()) ? whole : deleteInParts(session, keys);
+        return isAtomic || TransactionSize.of(whole).fits(session.port().valueBytesMax())
+                ? whole
+                : deleteInParts(session, keys);
     }
 
     private static Task.Job deleteInParts(Session session, List<ByteString> keys) {

@@ -2,6 +2,8 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Database;
+import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -16,6 +18,7 @@ import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanReply;
 import io.tenure.protocol.proto.ScanRequest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +36,19 @@ final class Keyspace {
                 Command.alone("scan", -2, Rights.READ_PATTERN, this::scan),
                 Command.alone("keys", 2, Rights.READ_PATTERN, (session, request) -> keys(session, patternOf(request))),
                 Command.alone("dbsize", 1, Rights.READ_ALL, (session, request) -> size(session)),
-                Command.alone("flushdb", -1, Rights.WRITE_ALL, Keyspace::flush),
-                Command.alone("flushall", -1, Rights.WRITE_ALL, Keyspace::flush));
+                Command.alone(
+                        "flushdb",
+                        -1,
+                        Rights.WRITE_ALL,
+                        (session, request) -> flush(session, request, List.of(session.state.database))),
+                Command.alone(
+                        "flushall",
+                        -1,
+                        Rights.WRITE_ALL_DATABASES,
+                        (session, request) -> flush(
+                                session,
+                                request,
+                                session.port().node().databases().disjoint())));
     }
 
     /** One consistent page of keys. {@code rest} is the key range that remains, or null. */
@@ -74,7 +88,7 @@ final class Keyspace {
     private static CompletableFuture<List<Reply>> match(Session session, Glob glob, Page page) {
         long pageBytes = page.heldBytes();
         session.holdForJob(pageBytes);
-        glob.begin(page.keys());
+        glob.begin(page.keys().stream().map(session.state.database::clientKey).toList());
         return session.repeatInTurns(glob::matchMore).thenApply(done -> {
             // A key is a view of an array that also holds its value.
             List<Reply> found = glob.takeMatches().stream()
@@ -86,7 +100,7 @@ final class Keyspace {
     }
 
     private static Task.Job size(Session session) {
-        return () -> page(session, KeySpan.getDefaultInstance(), 0).thenApply(page -> Reply.of(page.count()));
+        return () -> page(session, session.state.database.range(), 0).thenApply(page -> Reply.of(page.count()));
     }
 
     /** The pattern of KEYS, or the last one of SCAN. */
@@ -117,7 +131,7 @@ final class Keyspace {
         }
         Glob glob = new Glob(patternOf(request));
         String owner = session.login().owner();
-        KeySpan span = from(owner, request, Spans.ofPrefix(glob.prefix()));
+        KeySpan span = from(owner, request, session.state.database.rangeOf(glob));
         int limit = (int) Math.min(count, Limits.KEYS_A_REQUEST_MAX);
         if (!ofStrings || span == null) {
             return Plan.of(scanned(0, List.of()));
@@ -160,7 +174,7 @@ final class Keyspace {
         return () -> {
             Glob glob = new Glob(pattern);
             session.holdForJob(glob.heldBytes());
-            return gather(session, glob, Spans.ofPrefix(glob.prefix()), new ArrayList<>(), 0);
+            return gather(session, glob, session.state.database.rangeOf(glob), new ArrayList<>(), 0);
         };
     }
 
@@ -185,36 +199,47 @@ final class Keyspace {
         });
     }
 
-    private static Task.Job flush(Session session, Request request) {
+    private static Task.Job flush(Session session, Request request, Collection<Database> databases) {
         if (!request.endsWithFlushMode(1)) {
             throw CommandException.syntax();
         }
         // A transaction names each key twice, and must fit the size of a value.
         int batchBytes = Math.max(Limits.KEY_BYTES_MAX, session.port().valueBytesMax() / 4);
-        return () -> flush(
-                session,
-                new RangeDeletion(
-                        KeySpan.getDefaultInstance(), ReadMode.FOLLOWER, RangeDeletion.Guard.EACH_KEY, batchBytes),
-                0);
+        List<RangeDeletion> deletions = databases.stream()
+                .map(database -> new RangeDeletion(
+                        database.range(), ReadMode.FOLLOWER, RangeDeletion.Guard.EACH_KEY, batchBytes))
+                .toList();
+        return () -> flush(session, deletions, 0);
     }
 
-    private static CompletableFuture<Reply> flush(Session session, RangeDeletion deletion, long pageBytes) {
-        ClientRequest next = deletion.next();
-        if (next == null) {
-            return CompletableFuture.completedFuture(Reply.OK);
+    private static CompletableFuture<Reply> flush(Session session, List<RangeDeletion> deletions, long pageBytes) {
+        for (RangeDeletion deletion : deletions) {
+            ClientRequest next = deletion.next();
+            if (next != null) {
+                return continueFlush(session, deletions, deletion, next, pageBytes);
+            }
         }
+        return CompletableFuture.completedFuture(Reply.OK);
+    }
+
+    private static CompletableFuture<Reply> continueFlush(
+            Session session,
+            List<RangeDeletion> deletions,
+            RangeDeletion deletion,
+            ClientRequest next,
+            long pageBytes) {
         return (next.hasScan() ? session.scan(next) : session.transact(next.getTransaction())).thenCompose(result -> {
             if (next.hasTransaction()) {
                 session.onWrite(result);
             }
-            Deletion.throwIfFailed(session, result, deletion.deleted() > 0);
+            Deletion.throwIfFailed(session, result, deletions.stream().anyMatch(each -> each.deleted() > 0));
             if (result instanceof Result.Judged done) {
                 deletion.onTransaction(done.index(), done.reply().getHeld());
-                return flush(session, deletion, pageBytes);
+                return flush(session, deletions, pageBytes);
             }
             deletion.onPage(((Result.Spanned) result).reply().getScan());
             session.holdForJob(Results.heldBytes(result) - pageBytes);
-            return flush(session, deletion, Results.heldBytes(result));
+            return flush(session, deletions, Results.heldBytes(result));
         });
     }
 }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 /** A connection's open transaction: its watched keys, and the commands queued between MULTI and EXEC. */
 public final class Multi {
     private static final Reply QUEUED = new Reply.Status("QUEUED");
-    private static final int COMMANDS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;
+    private static final int COMMANDS_MAX = Limits.STEPS_MAX;
 
     /** Revision and deadline: as in Redis, an EXPIRE of somebody else counts as a change. */
     private static final int CONDITIONS_A_KEY = 2;

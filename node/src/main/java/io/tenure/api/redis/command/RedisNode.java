@@ -1,9 +1,11 @@
 package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.keys.Databases;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
+import io.tenure.kv.store.DataMemory;
 import io.tenure.model.NodeStatus;
 import io.tenure.security.Access;
 import io.tenure.transport.Network;
@@ -15,6 +17,8 @@ import java.util.function.Supplier;
  * The parts of a node that a Redis listener needs. All are used on the network thread.
  *
  * @param peers returns the Redis addresses of another member
+ * @param databases the databases that clients can select
+ * @param data says how much memory a key uses
  * @param keys returns the number of keys on this node
  */
 public record RedisNode(
@@ -25,5 +29,7 @@ public record RedisNode(
         Forwarder forwarder,
         Supplier<NodeStatus> status,
         IntFunction<RedisAddresses> peers,
+        Databases databases,
+        DataMemory data,
         LongSupplier keys,
         LongSupplier expiringKeys) {}

@@ -76,14 +76,14 @@ final class Scripts {
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
                         Rights.WRITE_KEYS,
-                        (session, request) -> plan(find(session, load(session, request.array(1))), request)),
+                        (session, request) -> plan(session, find(session, load(session, request.array(1))), request)),
                 new Command(
                         "evalsha",
                         -3,
                         Kind.WRITE,
                         Keys.OF_SCRIPT,
                         Rights.WRITE_KEYS,
-                        (session, request) -> plan(find(session, request.word(1)), request)),
+                        (session, request) -> plan(session, find(session, request.word(1)), request)),
                 Command.local("script", -2, Rights.IDENTITY, this::script));
     }
 
@@ -127,14 +127,14 @@ final class Scripts {
         };
     }
 
-    private static Plan plan(Script script, Request request) {
+    private static Plan plan(Session session, Script script, Request request) {
         if (script == null) {
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
         if (request.integer(2) != 1 || request.count() < 4 + script.arguments) {
             throw new CommandException(REFUSED + "this script takes 1 key and " + script.arguments + " arguments");
         }
-        ByteString key = request.bytes(3);
+        ByteString key = session.state.database.storedKey(request.bytes(3));
         if (script == Script.DELETE) {
             return KeyCommands.deleteIfValue(key, request.bytes(4));
         }

@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Glob;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.HostPort;
@@ -68,7 +69,7 @@ final class ServerCommands {
                 "appendonly", "yes",
                 "appendfsync", "always",
                 "save", "",
-                "databases", "1",
+                "databases", Long.toString(session.port().node().databases().count()),
                 "timeout", "0",
                 "maxmemory",
                         Long.toString(

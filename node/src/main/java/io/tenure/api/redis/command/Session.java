@@ -56,7 +56,7 @@ public final class Session {
         this.port = port;
         this.id = id;
         login = new Login(this, remoteAddress);
-        state = new ClientState(port.scripts());
+        state = new ClientState(port.scripts(), port.node().databases().get(0));
     }
 
     public PortState port() {
@@ -242,6 +242,7 @@ public final class Session {
         repliesToSkip = 0;
         state.readsHere = false;
         state.hasSelectFailed = false;
+        state.database = port.node().databases().get(0);
         state.name = "";
     }
 
@@ -251,7 +252,8 @@ public final class Session {
         String flags = (subscriptions() > 0 ? "P" : "") + (multi.isOpen() ? "x" : "") + (state.readsHere ? "r" : "");
         return "id=" + id + " addr=" + caller().address() + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
                 + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
-                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 sub=" + channels.size() + " psub="
+                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=" + state.database.number() + " sub="
+                + channels.size() + " psub="
                 + patterns.size()
                 + " ssub=0 multi=" + (multi.isOpen() ? multi.queuedCommands() : -1) + " qbuf=" + memory.inputBytes()
                 + " qbuf-free=0 argv-mem=0 multi-mem=" + multi.heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="

@@ -38,6 +38,8 @@ final class StringCommands {
                 Command.read("get", 2, Keys.FIRST, request -> telling(Steps.of(StepKind.GET, request.bytes(1)))),
                 Command.read("mget", -2, Keys.ALL, StringCommands::getMany),
                 Command.read("strlen", 2, Keys.FIRST, request -> length(Steps.of(StepKind.GET, request.bytes(1)))),
+                Command.read("getrange", 4, Keys.FIRST, StringCommands::getRange),
+                new Command("setrange", 4, Command.Kind.WRITE, Keys.FIRST, Rights.WRITE_KEYS, StringCommands::setRange),
                 Command.write("set", -3, Keys.FIRST, StringCommands::set),
                 Command.write("setnx", 3, Keys.FIRST, StringCommands::setIfAbsent),
                 Command.write("setex", 4, Keys.FIRST, request -> setExpiring(request, Expiration.EX)),
@@ -78,6 +80,41 @@ final class StringCommands {
                 results -> new Reply.Array(IntStream.range(0, steps.size())
                         .mapToObj(results::previous)
                         .toList()));
+    }
+
+    private static Plan getRange(Request request) {
+        long start = request.integer(2);
+        long end = request.integer(3);
+        return Plan.of(Steps.of(StepKind.GET, request.bytes(1)).setReturnPrevious(true), results -> {
+            ByteString value = results.step(0).getPrevious().getValue();
+            long first = Math.max(0, start < 0 ? value.size() + start : start);
+            long last = Math.min(value.size() - 1L, Math.max(0, end < 0 ? value.size() + end : end));
+            boolean isEmpty = first > last || (start < 0 && end < 0 && start > end);
+            // A copy, because a view would keep the whole value in memory without counting it.
+            return new Reply.Bulk(
+                    isEmpty
+                            ? ByteString.EMPTY
+                            : ByteString.copyFrom(
+                                    value.substring((int) first, (int) last + 1).asReadOnlyByteBuffer()));
+        });
+    }
+
+    private static Plan setRange(Session session, Request request) {
+        long offset = request.integer(2);
+        ByteString value = request.bytes(3);
+        if (offset < 0) {
+            throw new CommandException("ERR offset is out of range");
+        }
+        if (value.isEmpty()) {
+            return length(Steps.of(StepKind.GET, request.bytes(1)));
+        }
+        int valueBytesMax = session.port().valueBytesMax();
+        if (offset > valueBytesMax - value.size()) {
+            throw new CommandException(
+                    "ERR string exceeds maximum allowed size of " + valueBytesMax + " bytes (limits.valueBytesMax)");
+        }
+        return length(
+                Steps.of(StepKind.SET_RANGE, request.bytes(1)).setAmount(offset).setValue(value));
     }
 
     private static Plan set(Request request) {

@@ -23,7 +23,7 @@ public final class CommandException extends RuntimeException {
     /** Not ERR, which phpredis turns into a result of false instead of an exception. */
     public static CommandException afterFailedSelect() {
         return new CommandException(
-                "NOPERM SELECT failed on this connection, because Tenure has only database 0. Configure the client for database 0, or send SELECT 0");
+                "NOPERM SELECT failed on this connection, because that database does not exist. Configure the client for database 0, or add the database to the setting redis.databases");
     }
 
     public static CommandException wrongCount(String command) {

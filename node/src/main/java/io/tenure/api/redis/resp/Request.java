@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /** One command as the client sent it: its name at position 0, then its arguments. */
 public final class Request {
@@ -20,15 +22,33 @@ public final class Request {
     private final byte[][] words;
     private final String refusal;
 
+    private final byte[] keyPrefix;
+    private final IntPredicate isKey;
+
     public Request(byte[][] words) {
+        this(words, null, null, null);
+    }
+
+    private Request(byte[][] words, String refusal, byte[] keyPrefix, IntPredicate isKey) {
         this.words = words;
-        refusal = null;
+        this.refusal = refusal;
+        this.keyPrefix = keyPrefix;
+        this.isKey = isKey;
     }
 
     /** One that was too large, and has been passed over. */
     Request(byte[] name, String refusal) {
-        words = new byte[][] {name};
-        this.refusal = refusal;
+        this(new byte[][] {name}, refusal, null, null);
+    }
+
+    /** A view in which the words at these positions have a prefix. Messages still quote them without it. */
+    public Request withKeyPrefix(ByteString prefix, IntPredicate positions) {
+        return prefix.isEmpty() ? this : new Request(words, refusal, prefix.toByteArray(), positions);
+    }
+
+    /** The words as the client sent them. */
+    public Request withoutKeyPrefix() {
+        return new Request(words, refusal, null, null);
     }
 
     /** Why it was passed over; null if it was not. */
@@ -40,13 +60,18 @@ public final class Request {
         return words.length;
     }
 
-    /** Not a copy. */
+    /** The caller must not change it. */
     public byte[] array(int place) {
-        return words[place];
+        if (keyPrefix == null || !isKey.test(place)) {
+            return words[place];
+        }
+        byte[] key = Arrays.copyOf(keyPrefix, keyPrefix.length + words[place].length);
+        System.arraycopy(words[place], 0, key, keyPrefix.length, words[place].length);
+        return key;
     }
 
     public ByteString bytes(int place) {
-        return UnsafeByteOperations.unsafeWrap(words[place]);
+        return UnsafeByteOperations.unsafeWrap(array(place));
     }
 
     /** A view of all words from this position on. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.tenure.api.redis.keys.Glob;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;

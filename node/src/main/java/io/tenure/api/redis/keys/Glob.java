@@ -1,4 +1,4 @@
-package io.tenure.api.redis.command;
+package io.tenure.api.redis.keys;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.resp.CommandException;
@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A pattern of KEYS and SCAN: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]}, and a backslash before any of them. It is matched on the
+ * A pattern of keys or channels: {@code *}, {@code ?}, {@code [a-c]}, {@code [^a]}, and a backslash before any of them. It is matched on the
  * thread that also sends heartbeats, so matching can pause anywhere, even within a key. It filters one list of keys at a time.
  */
 public final class Glob {
@@ -39,12 +39,12 @@ public final class Glob {
     }
 
     /** The memory of its copy of the pattern. */
-    long heldBytes() {
+    public long heldBytes() {
         return pattern.length;
     }
 
     /** What all its matches begin with, as far as a key is long. */
-    ByteString prefix() {
+    public ByteString prefix() {
         ByteString.Output prefix = ByteString.newOutput();
         for (int at = 0;
                 prefix.size() < Limits.KEY_BYTES_MAX && at < pattern.length && "*?[".indexOf(pattern[at]) < 0;
@@ -56,7 +56,7 @@ public final class Glob {
     }
 
     /** Returns the names, in lower case, that match any of the patterns in any case. There must be few, and they must be short. */
-    static List<ByteString> matchNames(List<ByteString> patterns, int patternBytesMax, List<ByteString> names) {
+    public static List<ByteString> matchNames(List<ByteString> patterns, int patternBytesMax, List<ByteString> names) {
         if (patterns.stream().mapToLong(ByteString::size).sum() > patternBytesMax) {
             throw new CommandException("ERR the patterns are longer than " + patternBytesMax + " bytes in total");
         }
@@ -79,7 +79,7 @@ public final class Glob {
     }
 
     /** Begins to filter these keys. Call {@link #matchMore} until it returns true, and then {@link #takeMatches}. */
-    void begin(List<ByteString> candidates) {
+    public void begin(List<ByteString> candidates) {
         keys = candidates;
         matches = new ArrayList<>();
         steps = 0;
@@ -87,7 +87,7 @@ public final class Glob {
     }
 
     /** Works for a short time, and returns whether all keys are done. */
-    boolean matchMore() {
+    public boolean matchMore() {
         long pauseAt = steps + STEPS_A_CALL;
         while (keyIndex < keys.size() && steps < pauseAt) {
             step(keys.get(keyIndex));
@@ -96,7 +96,7 @@ public final class Glob {
     }
 
     /** Returns the keys that match, in their order. */
-    List<ByteString> takeMatches() {
+    public List<ByteString> takeMatches() {
         List<ByteString> taken = matches;
         keys = List.of();
         matches = List.of();
