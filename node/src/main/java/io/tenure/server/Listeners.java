@@ -6,6 +6,7 @@ import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
@@ -83,6 +84,7 @@ final class Listeners {
         PeerLinkLimits limits = PeerLinkLimits.of(settings.limits().peerQueueBytesMax());
         links = new PeerLinks(network, membership, limits, new SplittableRandom(), linkEvents);
         peers = new PeerServer(network, membership, inbox, links::reconnectNow);
+        peers.deliverTo(links.publications());
         return links;
     }
 
@@ -91,6 +93,7 @@ final class Listeners {
         ClientServerLimits limits = clientLimits(settings, true);
         SettingsRedis redis = settings.redis();
         RedisLimits redisLimits = new RedisLimits(limits, redis.timeoutMillis(), redis.readOnlyStalenessMillis());
+        Databases databases = new Databases(redis.databases());
         RedisNode node = new RedisNode(
                 network,
                 replica.cluster(),
@@ -99,8 +102,9 @@ final class Listeners {
                 forwarder,
                 replica.published().status::get,
                 links::redisAddresses,
-                new Databases(redis.databases()),
+                databases,
                 replica.store(),
+                newBroker(replica, databases),
                 replica.store()::size,
                 replica.store().deadlines()::size);
         peers.announce(new RedisAddresses(
@@ -110,10 +114,23 @@ final class Listeners {
                 redis.clusterBind()
                         .map(bind -> openRedis(node, redisLimits, true, bind))
                         .orElse(null)));
+        if (!redisPorts.isEmpty()) {
+            links.publications().deliverTo(node.broker());
+        }
         openPeerPort();
         ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
         openRequired(settings, settings.clientBind(), "client port", server::open);
         clients = server;
+    }
+
+    private Broker newBroker(Replica replica, Databases databases) {
+        return new Broker(new Broker.Node(
+                network,
+                databases,
+                links.publications()::send,
+                () -> replica.access().users().version(),
+                replica.store()::appliedIndex,
+                settings.redis().keyspaceNotifications() ? Broker.changesFrom(replica.gateway()) : null));
     }
 
     void openPeerPort() {

@@ -44,6 +44,14 @@ public final class ClientMemory {
     }
 
     /**
+     * Counts bytes that are held for clients, but for no single connection. A negative number gives them back. The caller must bound them,
+     * because closing connections does not free them.
+     */
+    public void addShared(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    /**
      * Opens the account of a connection, or returns the one that it has. It ends when the connection closes.
      *
      * @param protocol names the port in the log: "client", "Redis" or "HTTP"

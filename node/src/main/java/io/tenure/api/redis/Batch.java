@@ -6,6 +6,8 @@ import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.TransactionSize;
+import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Limits;
@@ -29,6 +31,8 @@ final class Batch {
     /** Commands without steps count, too. */
     private static final int PLANS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;
 
+    private static final Result NO_DATA = new Result.FoundMany(-1, 0, List.of());
+
     private final Session session;
     private final List<Plan> plans = new ArrayList<>(1);
     private final List<KeyStep> steps = new ArrayList<>(1);
@@ -37,6 +41,7 @@ final class Batch {
     private int plansWithData;
     private boolean writes;
     private boolean needsTime;
+    private boolean publishes;
 
     Batch(Session session) {
         this.session = session;
@@ -60,13 +65,42 @@ final class Batch {
         plansWithData += plan.needsData() ? 1 : 0;
         conditions = plan.conditions().isEmpty() ? conditions : plan.conditions();
         needsTime |= plan.needsTime();
+        publishes |= !plan.messages().isEmpty();
         for (KeyStep step : plan.steps()) {
             steps.add(step);
             writes |= step.getKind() != StepKind.GET;
         }
     }
 
+    /** Messages are published even if the connection has closed meanwhile, because the commit stands. */
     CompletableFuture<Result> send() {
+        CompletableFuture<Result> sent = plansWithData == 0 ? CompletableFuture.completedFuture(NO_DATA) : sendSteps();
+        return publishes ? sent.thenCompose(result -> publish(result).thenApply(done -> result)) : sent;
+    }
+
+    /** A command without steps does not depend on the result of its neighbours. */
+    CompletableFuture<Void> publish(Result result) {
+        if (mustBeSplit(result)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean isCommitted = insteadOfResults(result) == null;
+        boolean isUnknown =
+                writes && result instanceof Result.Failed failed && failed.failure() == Result.Failure.UNKNOWN;
+        List<Message> due = new ArrayList<>();
+        List<Message> unknown = new ArrayList<>();
+        for (Plan plan : plans) {
+            if (isCommitted || !plan.needsData()) {
+                due.addAll(plan.messages());
+            } else if (isUnknown) {
+                unknown.addAll(plan.messages());
+            }
+        }
+        Broker broker = session.port().node().broker();
+        CompletableFuture<Void> published = broker.publish(due);
+        return unknown.isEmpty() ? published : broker.reportUnknown(unknown);
+    }
+
+    private CompletableFuture<Result> sendSteps() {
         Forwarder.Proxy forwarder = session.forwarder();
         int timeoutMillis = session.port().timeoutMillis();
         if (isPlainSet()) {

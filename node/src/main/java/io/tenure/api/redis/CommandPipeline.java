@@ -103,6 +103,11 @@ final class CommandPipeline {
         handleResult = null;
     }
 
+    /** Adds a message for a subscriber. It is sent also after CLIENT REPLY OFF. */
+    void push(Reply message) {
+        replies.add(message);
+    }
+
     /** Continues with the bytes that have arrived. */
     State work(ByteBuf in) {
         while (!session.isClosed()) {
@@ -192,7 +197,7 @@ final class CommandPipeline {
         Task task = next;
         if (task instanceof Task.Unfinished unfinished) {
             setNext(unfinished.planMore());
-        } else if (task instanceof Plan plan && (gathering != null || plan.needsData())) {
+        } else if (task instanceof Plan plan && (gathering != null || plan.needsBatch())) {
             gather(plan);
         } else if (gathering != null) {
             sendGathered();

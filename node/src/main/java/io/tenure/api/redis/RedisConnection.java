@@ -10,7 +10,10 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.api.redis.CommandPipeline.State;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
+import io.tenure.api.redis.pubsub.Subscriber;
 import io.tenure.api.redis.resp.Reply;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
 import io.tenure.transport.ChannelSecurity;
 import io.tenure.transport.ClientMemory;
 import io.tenure.transport.ClientTurns;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * work is done in that turn. Many clients send a whole pipeline before they read any reply, so reading continues for a good while
  * although the replies are not taken.
  */
-final class RedisConnection extends ChannelInboundHandlerAdapter implements Session.Memory {
+final class RedisConnection extends ChannelInboundHandlerAdapter implements Session.Memory, Subscriber.Connection {
     private static final Logger LOGGER = LoggerFactory.getLogger(RedisConnection.class);
 
     /** How much is read from a client that does not read its replies: a long pipeline. */
@@ -69,6 +72,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         pipeline = new CommandPipeline(session, output, this::askForTurn);
         memory = port.node().network().memory().open(ctx.channel(), "Redis");
         session.countMemoryIn(this);
+        session.sendMessagesTo(this);
         // The memory budget counts a closed connection as free at once, but channelInactive comes in a later task.
         ctx.channel().closeFuture().addListener(closed -> onClosed());
         session.login().attach(ChannelSecurity.of(ctx.channel()), this::close);
@@ -115,6 +119,39 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         askForTurn();
     }
 
+    @Override
+    public void push(Reply message) {
+        if (output.isFull()) {
+            onStall();
+        } else if (state != State.ENDED) {
+            pipeline.push(message);
+            askForLaterTurn();
+        }
+    }
+
+    @Override
+    public void end() {
+        session.hasQuit = true;
+        askForLaterTurn();
+    }
+
+    @Override
+    public boolean may(Needs needs) {
+        return session.login().may(needs);
+    }
+
+    @Override
+    public boolean isUser() {
+        return session.caller().identity().kind() == Identity.Kind.USER;
+    }
+
+    private void askForLaterTurn() {
+        if (!isTurnDue) {
+            isTurnDue = true;
+            turns.runLater(turn);
+        }
+    }
+
     private void askForTurn() {
         // A turn sees at its end what has happened during it.
         if (isInTurn || session.isClosed()) {
@@ -148,8 +185,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Sess
         if (session.isClosed()) {
             discard();
         } else if (hasMoreWork()) {
-            isTurnDue = true;
-            turns.runLater(turn);
+            askForLaterTurn();
         }
     }
 

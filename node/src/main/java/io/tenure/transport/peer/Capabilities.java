@@ -28,6 +28,10 @@ record Capabilities(long messages) {
     }
 
     boolean canDecode(PeerFrame frame) {
-        return (messages >>> frame.getMessageCase().getNumber() & 1) != 0;
+        return canDecode(frame.getMessageCase());
+    }
+
+    boolean canDecode(PeerFrame.MessageCase message) {
+        return (messages >>> message.getNumber() & 1) != 0;
     }
 }

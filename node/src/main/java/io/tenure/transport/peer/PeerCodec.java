@@ -107,6 +107,7 @@ public final class PeerCodec {
             case LEASE_RELEASE -> ReleaseCodec.decode(from, frame.getLeaseRelease());
             case READ_INDEX -> ReadIndexCodec.decode(frame.getReadIndex());
             case READ_INDEX_REPLY -> ReadIndexCodec.decode(frame.getReadIndexReply());
+            case PUBLICATIONS -> throw new MalformedFrameException("publications are no message for the Raft agent");
             case MESSAGE_NOT_SET -> throw new MalformedFrameException("a peer frame without a message");
         };
     }

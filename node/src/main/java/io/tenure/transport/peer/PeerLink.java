@@ -54,6 +54,7 @@ final class PeerLink {
     private final RandomGenerator jitter;
     private final FrameEncoder encoder;
     private final Consumer<Input> linkEvents;
+    private final PeerPublications publications;
 
     /** Handed over by the raft agent in this turn; its thread only. */
     List<PeerFrame> offered = new ArrayList<>();
@@ -106,7 +107,9 @@ final class PeerLink {
             PeerLinkLimits limits,
             RandomGenerator jitter,
             FrameEncoder encoder,
-            Consumer<Input> linkEvents) {
+            Consumer<Input> linkEvents,
+            PeerPublications publications) {
+        this.publications = publications;
         this.peer = peer;
         this.network = network;
         this.membership = membership;
@@ -340,10 +343,14 @@ final class PeerLink {
         upSinceNanos = network.clock().nanoTime();
         asksWhetherGone = false;
         linkEvents.accept(new Input.LinkUp(peer));
+        if (capabilities.canDecode(PeerFrame.MessageCase.PUBLICATIONS)) {
+            publications.onLinkUp(peer, channel);
+        }
     }
 
     private void broke(String problem) {
         established = null;
+        publications.onLinkLost(peer);
         if (!closed) {
             LOGGER.warn("lost the connection to node {} at {}: {}", peer, address, problem);
             linkEvents.accept(new Input.LinkLost(peer));

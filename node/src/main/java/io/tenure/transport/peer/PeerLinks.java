@@ -34,6 +34,7 @@ public final class PeerLinks implements PeerSender {
     private final KnownPeers known;
     private final Membership membership;
     private final IntFunction<PeerLink> newLink;
+    private final PeerPublications publications;
 
     /** The event loop replaces the map, and never changes it. */
     private volatile SortedMap<Integer, PeerLink> links = new TreeMap<>();
@@ -62,7 +63,8 @@ public final class PeerLinks implements PeerSender {
         this.codec = new PeerCodec(membership.self().nodeId());
         this.membership = membership;
         FrameEncoder encoder = new FrameEncoder();
-        newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, encoder, linkEvents);
+        publications = new PeerPublications(network);
+        newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, encoder, linkEvents, publications);
         this.known = membership.known();
         known.onShutOut(peer -> Optional.ofNullable(links.get(peer)).ifPresent(PeerLink::disconnect));
         membership.onChange(this::updateLinks);
@@ -94,6 +96,11 @@ public final class PeerLinks implements PeerSender {
     @Override
     public void follow(MemberView members) {
         loop.execute(() -> membership.follow(members));
+    }
+
+    /** The messages of Redis clients that these links carry. */
+    public PeerPublications publications() {
+        return publications;
     }
 
     /** Begins to connect to all peers. */

@@ -66,6 +66,7 @@ public final class PeerServer {
     private final FrameEncoder encoder = new FrameEncoder();
     private final Map<Integer, Channel> newest = new HashMap<>();
     private Listener listener;
+    private PeerPublications publications;
     private RedisAddresses redis = RedisAddresses.NONE;
 
     /**
@@ -79,6 +80,7 @@ public final class PeerServer {
         this.validator = new HandshakeValidator(membership.self());
         this.codec = new PeerCodec(membership.self().nodeId());
         this.inbox = inbox;
+        this.publications = new PeerPublications(network);
         this.connected = connected;
         this.log = new RateLimitedLog(LOGGER, network.clock());
         this.comings = new RateLimitedLog(LOGGER, network.clock());
@@ -102,6 +104,11 @@ public final class PeerServer {
     /** Has peers told where they can send Redis clients; before {@link #open}. */
     public void announce(RedisAddresses addresses) {
         redis = addresses;
+    }
+
+    /** Passes the publications of peers to those of this node's {@link PeerLinks}; before {@link #open}. Otherwise they are dropped. */
+    public void deliverTo(PeerPublications ofLinks) {
+        publications = ofLinks;
     }
 
     /** Connections that may be open at once: each peer's old and new one, and some that have not sent their handshake yet. */
@@ -183,6 +190,7 @@ public final class PeerServer {
     private final class Inbound extends SimpleChannelInboundHandler<PeerFrame> {
         private int from = -1;
         private boolean refused;
+        private PeerPublications.Receiver receiver;
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -194,6 +202,7 @@ public final class PeerServer {
                 if (older != null) {
                     close(older);
                 }
+                receiver = publications.onAccepted(from);
                 membership.onAdmitted(accepted.hello());
                 connected.accept(from);
             } else if (event instanceof HandshakeEvent.Refused refused) {
@@ -207,8 +216,9 @@ public final class PeerServer {
                 return; // What follows a malformed message and had been read with it.
             }
             try {
-                boolean taken = inbox.offer(from, codec.decode(from, frame));
-                if (!taken) {
+                if (frame.hasPublications()) {
+                    receiver.onFrame(frame.getPublications());
+                } else if (!inbox.offer(from, codec.decode(from, frame))) {
                     log.warn("dropped a message from node {}: it sends faster than this node can process", from);
                 }
             } catch (MalformedFrameException e) {
@@ -220,6 +230,9 @@ public final class PeerServer {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
+            if (receiver != null) {
+                receiver.onClosed();
+            }
             if (from >= 0 && newest.remove(from, ctx.channel())) {
                 comings.info("node {} disconnected", from);
             }

@@ -113,6 +113,7 @@ final class LaggingFollowerTest {
                 member -> RedisAddresses.NONE,
                 Databases.ONLY_ZERO,
                 new StateMachine(),
+                Planning.broker(network),
                 () -> 1,
                 () -> 0);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);

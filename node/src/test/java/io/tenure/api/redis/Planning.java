@@ -8,6 +8,7 @@ import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
 import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.cluster.ClusterView;
@@ -58,10 +59,16 @@ final class Planning {
                 member -> RedisAddresses.NONE,
                 Databases.ONLY_ZERO,
                 new StateMachine(),
+                broker(network),
                 () -> 1,
                 () -> 0);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);
         return new PortState(node, limits, isCluster, address);
+    }
+
+    /** Of a node without peers and without keyspace notifications. */
+    static Broker broker(Network network) {
+        return new Broker(new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 0, () -> 0, null));
     }
 
     /** Plans a command to the end. */

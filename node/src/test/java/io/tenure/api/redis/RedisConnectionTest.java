@@ -141,7 +141,8 @@ final class RedisConnectionTest {
     static Stream<Input> megabytes() {
         return Stream.of(
                 new Input("channels", "*1001\r\n$9\r\nSUBSCRIBE\r\n" + longNames(1000)),
-                new Input("patterns", "*1001\r\n$10\r\nPSUBSCRIBE\r\n" + longNames(1000)),
+                // A pattern is held three times.
+                new Input("patterns", "*301\r\n$10\r\nPSUBSCRIBE\r\n" + longNames(300)),
                 new Input("queued commands", "MULTI\r\n*1001\r\n$3\r\nDEL\r\n" + longNames(1000)),
                 new Input("a partial command", "*2000\r\n$3\r\nDEL\r\n" + longNames(1000)),
                 new Input("many empty words", "*99999\r\n$3\r\nDEL\r\n" + "$0\r\n\r\n".repeat(12_000)));

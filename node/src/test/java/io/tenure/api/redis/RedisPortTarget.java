@@ -6,7 +6,9 @@ import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
 import io.tenure.api.redis.command.Session;
 import io.tenure.api.redis.command.Task;
+import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.keys.Glob;
+import io.tenure.api.redis.pubsub.Interest;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.ProtocolException;
 import io.tenure.api.redis.resp.Reply;
@@ -29,8 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class RedisPortTarget {
     /** Jobs that need no node. */
-    private static final Set<String> IN_TURN =
-            Set.of("hello", "reset", "quit", "subscribe", "psubscribe", "unsubscribe", "punsubscribe");
+    private static final Set<String> IN_TURN = Set.of("hello", "reset", "quit");
 
     private RedisPortTarget() {}
 
@@ -104,6 +105,7 @@ public final class RedisPortTarget {
 
     private static Reply answer(Session session, Request request) {
         new Glob(request.bytes(request.count() - 1)).filter(request.from(0));
+        Interest.of(request.bytes(request.count() - 1), request.count() % 2 == 0, Databases.ONLY_ZERO);
         Task task = Planning.plan(session, request);
         if (task instanceof Plan plan) {
             return plan.reply(

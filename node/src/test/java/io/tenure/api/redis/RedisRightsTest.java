@@ -41,19 +41,20 @@ final class RedisRightsTest {
             """
             ping; echo a; select 0; hello 3; client list; client info; client setname a; client kill id 1; info everything; config get *;
             time; role; wait 2 100; cluster nodes; readonly; readwrite; asking; command count; multi; exec; discard; unwatch; script flush;
-            script exists 0; subscribe a; psubscribe *; unsubscribe; punsubscribe; randomkey; monitor""",
+            script exists 0; subscribe __keyevent@0__:del; psubscribe __key*; unsubscribe; pubsub numsub; punsubscribe; randomkey; monitor""",
             Need.READ,
             """
             get app/k; mget free/k app/k; strlen app/k; exists free/k app/k; type app/k; ttl app/k; pttl app/k; expiretime app/k;
             pexpiretime app/k; watch free/k app/k; keys app/*; scan 0 match app/*; scan 0 match free/* match app/*;
-            scan 0 match app/* type hash; getrange app/k 0 1; touch free/k app/k; memory usage app/k; copy app/k free/c replace""",
+            scan 0 match app/* type hash; getrange app/k 0 1; touch free/k app/k; memory usage app/k;
+            pubsub numsub app/k; pubsub channels app/*; copy app/k free/c replace""",
             Need.WRITE,
             """
             set app/k 1; set app/k 1 nx get; set app/k 1 ifeq guess; setnx app/k 1; setex app/k 99 1; psetex app/k 99000 1;
             mset free/k 1 app/k 1; msetnx free/m 1 app/m 1; getset app/k 1; getex app/k persist; append app/k 1; incr app/k; decr app/k;
             incrby app/k 0; decrby app/k 1; incrbyfloat app/k 1; expire app/k 99; pexpire app/k 99000; expireat app/k 9999999999;
             pexpireat app/k 9999999999000; persist app/k; eval "%s" 1 app/k guess; evalsha %s 1 app/k guess; delifeq app/k guess;
-            setrange app/k 0 1; copy free/k app/c; rename free/k app/c; renamenx app/c free/k; delex app/k ifeq guess; getdel app/k; del free/k app/k; unlink free/k app/k""".formatted(RELEASE, sha1(RELEASE)),
+            publish app/k 1; setrange app/k 0 1; copy free/k app/c; rename free/k app/c; renamenx app/c free/k; delex app/k ifeq guess; getdel app/k; del free/k app/k; unlink free/k app/k""".formatted(RELEASE, sha1(RELEASE)),
             Need.READ_ALL,
             "dbsize; keys *; keys app*; keys [a]pp/*; keys ?pp/*; scan 0; scan 0 match app/* match *",
             Need.WRITE_ALL,
@@ -169,7 +170,7 @@ final class RedisRightsTest {
     private static void assertRefused(RespClient client, Visitor visitor, String use) throws IOException {
         String prefix = visitor == Visitor.NOBODY ? "-NOAUTH " : "-NOPERM No permissions to access a key";
         assertThat(call(client, use)).as(use).startsWith(prefix).doesNotContain("secret");
-        if (visitor != Visitor.NOBODY && !use.startsWith("watch")) {
+        if (visitor != Visitor.NOBODY && !use.startsWith("watch") && !use.startsWith("pubsub")) {
             Dialogue.playAtOnce(client, """
                     multi | +OK
                     %s | %s<text>
@@ -373,6 +374,28 @@ final class RedisRightsTest {
             Dialogue.play(
                     client,
                     "multi | +OK\nselect 0 | +QUEUED\nrename app/k free/stolen | +QUEUED\nexec | -NOPERM <text>");
+        }
+    }
+
+    @Test
+    void subscribersReceiveOnlyWhatTheyMayRead() throws Exception {
+        String token = secured.addUser("listener", "other/", "news/");
+        try (RespClient client = connect(Visitor.NOBODY);
+                RespClient root = connect(Visitor.ROOT)) {
+            Dialogue.play(client, """
+                    auth %s | +OK
+                    subscribe news/a app/k | -NOPERM <text>
+                    subscribe __keyspace@0__:app/k | -NOPERM <text>
+                    subscribe __keyspace@2__:other/k | -NOPERM <text>
+                    psubscribe * | -NOPERM <text>
+                    subscribe news/a | ["subscribe", "news/a", :1]
+                    subscribe __keyevent@0__:set | ["subscribe", "__keyevent@0__:set", :2]""".formatted(token));
+            Dialogue.play(root, "set app/hidden 1 | +OK\nset other/shown 1 | +OK");
+            assertThat(client.read()).isEqualTo("[\"message\", \"__keyevent@0__:set\", \"other/shown\"]");
+
+            secured.setWritePrefixes("listener", "other/");
+            Dialogue.play(root, "exists news/a | :0\npublish news/a secret | :0");
+            assertClosed(client);
         }
     }
 

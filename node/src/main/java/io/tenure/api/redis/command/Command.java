@@ -75,6 +75,8 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         READ_PATTERN,
         /** To read the first key, and to write the second. */
         COPY,
+        /** On the key that has the name of the channel in its first argument. */
+        WRITE_CHANNEL,
         /** On all keys of the selected database. */
         READ_ALL,
         WRITE_ALL,
@@ -97,6 +99,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
                         visitor.reads(database.storedKey(request.bytes(1)));
                         visitor.writes(KeyCommands.targetOfCopy(session, request));
                     };
+                case WRITE_CHANNEL -> visitor -> visitor.writes(request.bytes(1));
                 case READ_ALL -> visitor -> visitor.readsRange(database.range());
                 case WRITE_ALL -> visitor -> visitor.writesRange(database.range());
                 case WRITE_ALL_DATABASES ->

@@ -43,7 +43,7 @@ public final class Commands {
                         Multi.all(),
                         new Scripts().all(),
                         ConnectionCommands.all(),
-                        Subscriptions.all(),
+                        PubSubCommands.all(),
                         ServerCommands.all(),
                         ClusterCommands.all(),
                         List.of(Command.alone(
@@ -127,6 +127,9 @@ public final class Commands {
         }
         if (command.keys().equals(Command.Keys.ALL)) {
             return 1 + Limits.ATOMIC_KEYS_MAX;
+        }
+        if (command.name().endsWith("subscribe")) {
+            return 1 + PubSubCommands.SUBSCRIPTIONS_MAX;
         }
         return command.keys().first() == 0 ? KEYLESS_WORDS_MAX : WORDS_MAX;
     }

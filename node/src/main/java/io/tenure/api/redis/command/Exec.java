@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
@@ -22,6 +23,7 @@ final class Exec implements Task.Unfinished {
     private final ClientState draft;
     private final List<Plan> plans = new ArrayList<>();
     private final List<KeyStep> steps = new ArrayList<>();
+    private final List<Message> messages = new ArrayList<>();
     private boolean mayChangeState;
     private long heldBytes;
 
@@ -48,7 +50,8 @@ final class Exec implements Task.Unfinished {
                     plans.stream().anyMatch(Plan::needsTime),
                     this::succeed,
                     heldBytes,
-                    mayChangeState);
+                    mayChangeState,
+                    messages);
         }
         Queued next = commands.get(plans.size());
         if (!(planInDraft(next) instanceof Plan plan)) {
@@ -57,6 +60,7 @@ final class Exec implements Task.Unfinished {
         }
         plans.add(plan);
         steps.addAll(plan.steps());
+        messages.addAll(plan.messages());
         heldBytes += plan.heldBytes();
         mayChangeState |= next.command.mayChangeState();
         return steps.size() <= Limits.STEPS_MAX

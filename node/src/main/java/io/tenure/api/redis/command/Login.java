@@ -154,7 +154,7 @@ public final class Login {
     }
 
     /** Whether something optional is allowed. Unlike {@link #refusal}, it records nothing. */
-    boolean may(Needs needs) {
+    public boolean may(Needs needs) {
         return access.refusal(caller.identity(), needs) == null;
     }
 

@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.pubsub.Message;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.protocol.proto.KeyCondition;
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param needsTime whether the reply contains a remaining TTL, which only the leader knows
  * @param wording builds the reply; may throw a {@link CommandException}
  * @param endsBatch whether later commands can be planned only after this one has its reply
+ * @param messages are published once the steps have committed, and before the reply is built
  */
 public record Plan(
         List<KeyCondition> conditions,
@@ -21,8 +23,20 @@ public record Plan(
         boolean needsTime,
         Function<Results, Reply> wording,
         long heldBytes,
-        boolean endsBatch)
+        boolean endsBatch,
+        List<Message> messages)
         implements Task {
+    /** Publishes nothing. */
+    public Plan(
+            List<KeyCondition> conditions,
+            List<KeyStep> steps,
+            boolean needsTime,
+            Function<Results, Reply> wording,
+            long heldBytes,
+            boolean endsBatch) {
+        this(conditions, steps, needsTime, wording, heldBytes, endsBatch, List.of());
+    }
+
     /** Needs no data. */
     static Plan of(Reply reply) {
         return new Plan(List.of(), List.of(), false, results -> reply, reply.heldBytes(), false);
@@ -38,6 +52,15 @@ public record Plan(
 
     static Plan needingTime(List<KeyStep> steps, Function<Results, Reply> wording) {
         return new Plan(List.of(), steps, true, wording, 0, false);
+    }
+
+    Plan publishing(List<Message> published) {
+        return new Plan(conditions, steps, needsTime, wording, heldBytes, endsBatch, published);
+    }
+
+    /** Whether its reply can be built only as part of a batch. */
+    public boolean needsBatch() {
+        return needsData() || !messages.isEmpty();
     }
 
     public boolean needsData() {

@@ -2,6 +2,7 @@ package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
@@ -31,5 +32,6 @@ public record RedisNode(
         IntFunction<RedisAddresses> peers,
         Databases databases,
         DataMemory data,
+        Broker broker,
         LongSupplier keys,
         LongSupplier expiringKeys) {}

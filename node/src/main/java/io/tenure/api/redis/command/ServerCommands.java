@@ -61,6 +61,9 @@ final class ServerCommands {
     }
 
     private static Reply config(Session session, Request request) {
+        if (request.word(1).equals("set")) {
+            return PubSubCommands.requestEvents(session, request);
+        }
         if (!request.word(1).equals("get")) {
             throw Command.unknownSubcommand(request);
         }
@@ -75,7 +78,7 @@ final class ServerCommands {
                         Long.toString(
                                 session.port().node().status().get().memory().dataBytesMax()),
                 "maxmemory-policy", "noeviction",
-                "notify-keyspace-events", "",
+                "notify-keyspace-events", PubSubCommands.notifiedEvents(session),
                 "replica-read-only", "yes",
                 "proto-max-bulk-len", Integer.toString(session.port().valueBytesMax())));
         List<ByteString> names =

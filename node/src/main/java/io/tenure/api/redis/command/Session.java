@@ -1,6 +1,7 @@
 package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.pubsub.Subscriber;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
@@ -34,8 +35,6 @@ public final class Session {
     private final long sinceMillis = System.currentTimeMillis();
     private final Multi multi = new Multi(this);
 
-    final Subscriptions channels = new Subscriptions();
-    final Subscriptions patterns = new Subscriptions();
     public ClientState state;
     public boolean isResp3;
     public boolean hasQuit;
@@ -44,6 +43,11 @@ public final class Session {
     public boolean hasInputEnded;
 
     private Memory memory;
+    private Subscriber.Connection connection;
+
+    /** Null until the connection subscribes. */
+    private Subscriber subscriber;
+
     private long jobBytes;
     private long repliesToSkip;
     private long lastInputMillis = sinceMillis;
@@ -87,9 +91,20 @@ public final class Session {
         memory = account;
     }
 
+    public void sendMessagesTo(Subscriber.Connection receiver) {
+        connection = receiver;
+    }
+
+    Subscriber subscriber() {
+        if (subscriber == null) {
+            subscriber = port.node().broker().newSubscriber(connection);
+        }
+        return subscriber;
+    }
+
     /** The memory that outlasts a command, and that of the running job. */
     public long heldBytes() {
-        return state.heldBytes() + channels.heldBytes() + patterns.heldBytes() + multi.heldBytes() + jobBytes;
+        return state.heldBytes() + (subscriber == null ? 0 : subscriber.heldBytes()) + multi.heldBytes() + jobBytes;
     }
 
     /** Counts memory until {@link #endJob}; a negative number gives it back earlier. This may close the connection. */
@@ -209,7 +224,11 @@ public final class Session {
     }
 
     int subscriptions() {
-        return channels.size() + patterns.size();
+        return subscriptions(false) + subscriptions(true);
+    }
+
+    private int subscriptions(boolean toPatterns) {
+        return subscriber == null ? 0 : subscriber.count(toPatterns);
     }
 
     /** In RESP2, who has subscribed can't tell answers from messages. */
@@ -236,8 +255,10 @@ public final class Session {
     /** As a new connection is. */
     public void reset() {
         multi.reset();
-        channels.clear();
-        patterns.clear();
+        if (subscriber != null) {
+            subscriber.leave();
+            subscriber = null;
+        }
         isResp3 = false;
         repliesToSkip = 0;
         state.readsHere = false;
@@ -253,8 +274,8 @@ public final class Session {
         return "id=" + id + " addr=" + caller().address() + " laddr=" + own.host() + ":" + own.port() + " fd=" + id
                 + " name=" + state.name + " age=" + secondsSince(sinceMillis) + " idle=" + secondsSince(lastInputMillis)
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=" + state.database.number() + " sub="
-                + channels.size() + " psub="
-                + patterns.size()
+                + subscriptions(false) + " psub="
+                + subscriptions(true)
                 + " ssub=0 multi=" + (multi.isOpen() ? multi.queuedCommands() : -1) + " qbuf=" + memory.inputBytes()
                 + " qbuf-free=0 argv-mem=0 multi-mem=" + multi.heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="
                 + memory.outputBytes()

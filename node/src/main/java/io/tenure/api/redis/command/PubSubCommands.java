@@ -1,0 +1,294 @@
+package io.tenure.api.redis.command;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tenure.api.redis.command.Command.Keys;
+import io.tenure.api.redis.command.Command.Kind;
+import io.tenure.api.redis.command.Command.Rights;
+import io.tenure.api.redis.keys.Glob;
+import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.pubsub.Interest;
+import io.tenure.api.redis.pubsub.Message;
+import io.tenure.api.redis.pubsub.Subscriber;
+import io.tenure.api.redis.pubsub.Subscriptions;
+import io.tenure.api.redis.resp.CommandException;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Spans;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.security.Identity;
+import io.tenure.security.Needs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Implements the commands of publish and subscribe. */
+final class PubSubCommands {
+    /** Of one connection. Celery subscribes to a channel for each task that it waits for. */
+    static final int SUBSCRIPTIONS_MAX = 10_000;
+
+    /** The keyspace channel of the longest key. */
+    private static final int CHANNEL_BYTES_MAX = Limits.KEY_BYTES_MAX + "__keyspace@15__:".length();
+
+    /** Matching it against the longest channel stays within the steps that {@link Glob} allows. */
+    private static final int PATTERN_BYTES_MAX = 1000;
+
+    private static final int LISTED_CHANNELS_MAX = 100_000;
+
+    /** The flags of the notifications that are sent: both kinds of channels, and the events del, set and expired. */
+    private static final String EVENTS = "g$xKE";
+
+    /** Classes of events that Tenure sends, or that concern nothing that it has. */
+    private static final Pattern ACCEPTED_EVENTS = Pattern.compile("[AKEg$lshzxetd]+");
+
+    /** The subscriber has been sent a confirmation for each name, and nothing else follows. */
+    private static final Reply CONFIRMED = new Reply.Sequence(List.of());
+
+    private PubSubCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                new Command("publish", 3, Kind.LOCAL, Keys.NONE, Rights.WRITE_CHANNEL, PubSubCommands::publish),
+                Command.alone(
+                        "subscribe", -2, Rights.IDENTITY, (session, request) -> subscribe(session, request, false)),
+                Command.alone(
+                        "psubscribe", -2, Rights.IDENTITY, (session, request) -> subscribe(session, request, true)),
+                Command.alone(
+                        "unsubscribe", -1, Rights.IDENTITY, (session, request) -> unsubscribe(session, request, false)),
+                Command.alone(
+                        "punsubscribe", -1, Rights.IDENTITY, (session, request) -> unsubscribe(session, request, true)),
+                Command.alone("pubsub", -2, Rights.IDENTITY, PubSubCommands::inspect));
+    }
+
+    private static Broker broker(Session session) {
+        return session.port().node().broker();
+    }
+
+    private static Plan publish(Session session, Request request) {
+        ByteString channel = request.bytes(1);
+        requireLength("channel", channel, Limits.KEY_BYTES_MAX);
+        if (channel.startsWith(Interest.RESERVED)) {
+            throw new CommandException("ERR channels that start with __key are reserved for keyspace notifications");
+        }
+        Message message = new Message(channel, request.bytes(2));
+        List<KeyStep> steps =
+                session.caller().identity().kind() == Identity.Kind.USER ? List.of(rightsCheck(channel)) : List.of();
+        return Plan.of(steps, results -> Reply.of(message.receivers())).publishing(List.of(message));
+    }
+
+    /** This node may not know of a revocation yet. The leader does, and checks this step although its condition never succeeds. */
+    private static KeyStep rightsCheck(ByteString channel) {
+        return Steps.of(StepKind.EXPIRE, channel)
+                .addConditions(Steps.when(channel).setRevision(-1))
+                .build();
+    }
+
+    private static void requireLength(String what, ByteString name, int bytesMax) {
+        String tooLong = Limits.tooLong(what, name.size(), bytesMax);
+        if (tooLong != null) {
+            throw new CommandException("ERR " + tooLong);
+        }
+    }
+
+    private static void require(Session session, String command, Needs needs) {
+        CommandException refusal = session.login().refusal(command, needs);
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /** Runs an action for each position from {@code first} on, within the clients' time slices. */
+    private static CompletableFuture<Void> forEachWord(
+            Session session, Request request, int first, IntConsumer action) {
+        PrimitiveIterator.OfInt places = IntStream.range(first, request.count()).iterator();
+        return session.repeatInTurns(() -> {
+            if (places.hasNext()) {
+                action.accept(places.nextInt());
+            }
+            return !places.hasNext();
+        });
+    }
+
+    /** All names are checked before the first subscription. */
+    private static Task.Job subscribe(Session session, Request request, boolean isPattern) {
+        return () -> {
+            Subscriber subscriber = session.subscriber();
+            Admission admission = new Admission(session, isPattern);
+            return forEachWord(session, request, 1, place -> admission.check(request.array(place)))
+                    .thenCompose(checked -> admission.appliedIndex())
+                    .thenCompose(index -> forEachWord(
+                            session, request, 1, place -> subscriber.subscribe(request.array(place), isPattern, index)))
+                    .thenApply(done -> CONFIRMED);
+        };
+    }
+
+    /** The checks of one SUBSCRIBE or PSUBSCRIBE. */
+    private static final class Admission {
+        private final Session session;
+        private final boolean isPattern;
+        private int added;
+        private boolean wantsNotifications;
+
+        Admission(Session session, boolean isPattern) {
+            this.session = session;
+            this.isPattern = isPattern;
+        }
+
+        void check(byte[] word) {
+            ByteString name = UnsafeByteOperations.unsafeWrap(word);
+            requireLength(isPattern ? "pattern" : "channel", name, isPattern ? PATTERN_BYTES_MAX : CHANNEL_BYTES_MAX);
+            added += session.subscriber().has(word, isPattern) ? 0 : 1;
+            if (session.subscriber().count() + added > SUBSCRIPTIONS_MAX) {
+                throw new CommandException("ERR a connection can have at most " + SUBSCRIPTIONS_MAX + " subscriptions");
+            }
+            Interest interest =
+                    Interest.of(name, isPattern, session.port().node().databases());
+            require(session, "subscribe", interest.needs());
+            if (!interest.inPublications() && !broker(session).sendsNotifications()) {
+                throw notificationsAreOff();
+            }
+            wantsNotifications |= interest.inNotifications() && broker(session).sendsNotifications();
+        }
+
+        /** The node first catches up if it can, so that a change which is older than the subscription is not notified. */
+        CompletableFuture<Long> appliedIndex() {
+            if (!wantsNotifications) {
+                return CompletableFuture.completedFuture(0L);
+            }
+            return session.port().catchUp().await().thenApply(isCurrent -> {
+                long index = broker(session).appliedIndex();
+                if (index < 0) {
+                    throw new CommandException("TRYAGAIN this node is loading a snapshot");
+                }
+                return index;
+            });
+        }
+    }
+
+    private static Task.Job unsubscribe(Session session, Request request, boolean isPattern) {
+        return () -> {
+            Subscriber subscriber = session.subscriber();
+            CompletableFuture<Void> ended = request.count() > 1
+                    ? forEachWord(session, request, 1, place -> subscriber.unsubscribe(request.array(place), isPattern))
+                    : session.repeatInTurns(() -> {
+                        subscriber.unsubscribe(subscriber.first(isPattern), isPattern);
+                        return subscriber.count(isPattern) == 0;
+                    });
+            return ended.thenApply(done -> CONFIRMED);
+        };
+    }
+
+    /** PUBSUB reports on this node only, as in Redis Cluster. */
+    private static Task inspect(Session session, Request request) {
+        Subscriptions all = broker(session).subscriptions();
+        return switch (request.word(1)) {
+            case "numpat" -> {
+                Command.requireCount(request, 2, 2);
+                require(session, "pubsub", Rights.TO_READ_ALL);
+                yield Task.inTurn(() -> Reply.of(all.patternCount()));
+            }
+            case "numsub" ->
+                (Task.Job) () -> {
+                    List<Reply> counts = new ArrayList<>();
+                    return forEachWord(session, request, 2, place -> {
+                                require(session, "pubsub", visitor -> visitor.reads(request.bytes(place)));
+                                counts.add(new Reply.Bulk(request.bytes(place)));
+                                counts.add(Reply.of(all.subscribersOf(request.array(place))));
+                            })
+                            .thenApply(done -> new Reply.Array(counts));
+                };
+            case "channels" -> {
+                Command.requireCount(request, 2, 3);
+                ByteString pattern = request.count() == 3 ? request.bytes(2) : ByteString.copyFromUtf8("*");
+                requireLength("pattern", pattern, PATTERN_BYTES_MAX);
+                Glob glob = new Glob(pattern);
+                require(session, "pubsub", visitor -> visitor.readsRange(Spans.ofPrefix(glob.prefix())));
+                yield (Task.Job) () -> new ChannelList(session, glob).run();
+            }
+            default -> throw Command.unknownSubcommand(request);
+        };
+    }
+
+    /** Collects the channels that match a pattern, in short steps. */
+    private static final class ChannelList {
+        private final Session session;
+        private final Glob glob;
+        private final ByteString prefix;
+        private final List<Reply> found = new ArrayList<>();
+
+        /** The channel that is being matched; null at the end. */
+        private ByteString channel;
+
+        ChannelList(Session session, Glob glob) {
+            this.session = session;
+            this.glob = glob;
+            prefix = glob.prefix();
+        }
+
+        CompletableFuture<Reply> run() {
+            moveTo(prefix);
+            return session.repeatInTurns(this::step).thenApply(done -> new Reply.Array(found));
+        }
+
+        private void moveTo(ByteString start) {
+            ByteString next = broker(session).subscriptions().channelFrom(start);
+            channel = next != null && next.startsWith(prefix) ? next : null;
+            if (channel != null) {
+                glob.begin(List.of(channel));
+            }
+        }
+
+        private boolean step() {
+            if (channel != null && glob.matchMore()) {
+                if (!glob.takeMatches().isEmpty()) {
+                    add(new Reply.Bulk(channel));
+                }
+                moveTo(Spans.behind(channel));
+            }
+            return channel == null;
+        }
+
+        private void add(Reply name) {
+            if (found.size() == LISTED_CHANNELS_MAX) {
+                throw new CommandException(
+                        "ERR more than " + LISTED_CHANNELS_MAX + " channels match; use a longer pattern");
+            }
+            found.add(name);
+            session.holdForJob(name.heldBytes());
+        }
+    }
+
+    /** The value of the parameter notify-keyspace-events. */
+    static String notifiedEvents(Session session) {
+        return broker(session).sendsNotifications() ? EVENTS : "";
+    }
+
+    /** Libraries turn notifications on with CONFIG SET. That changes nothing, and succeeds if they are on already. */
+    static Reply requestEvents(Session session, Request request) {
+        if (request.count() != 4 || !request.word(2).equals("notify-keyspace-events")) {
+            throw new CommandException(
+                    "ERR CONFIG SET accepts only notify-keyspace-events; change other settings in the node's file");
+        }
+        boolean wantsNone = request.bytes(3).isEmpty();
+        if (!broker(session).sendsNotifications()) {
+            if (!wantsNone) {
+                throw notificationsAreOff();
+            }
+        } else if (!ACCEPTED_EVENTS.matcher(request.shown(3)).matches()) {
+            throw new CommandException("ERR notify-keyspace-events is always " + EVENTS
+                    + ", unless the setting redis.keyspaceNotifications turns it off");
+        }
+        return Reply.OK;
+    }
+
+    private static CommandException notificationsAreOff() {
+        return new CommandException(
+                "ERR keyspace notifications are turned off by the setting redis.keyspaceNotifications");
+    }
+}

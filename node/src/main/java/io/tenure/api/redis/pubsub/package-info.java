@@ -1,0 +1,2 @@
+/** Publish and subscribe for Redis clients, and keyspace notifications. */
+package io.tenure.api.redis.pubsub;
