@@ -5,6 +5,7 @@
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi
 small_jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m)
+base_port="${TENURE_BASE_PORT:-21000}"
 node_ids=(0 1 2)
 node_pids=()
 client_ports=()
@@ -70,12 +71,12 @@ provide_jar() {
 # Below the range from which the system gives ports to outgoing connections, so that none is taken before its node listens.
 free_ports() { # COUNT
   perl -MIO::Socket::INET -e '
-    my ($wanted, $first) = (shift, int rand 1000);
-    for my $port (map { 21000 + ($first + $_) % 1000 } 0 .. 999) {
+    my ($wanted, $base, $first) = (shift, shift, int rand 1000);
+    for my $port (map { $base + ($first + $_) % 1000 } 0 .. 999) {
       IO::Socket::INET->new(LocalAddr => "127.0.0.1", LocalPort => $port, Listen => 1) or next;
       print "$port ";
       last unless --$wanted;
-    }' "$1"
+    }' "$1" "$base_port"
 }
 
 says_yes() { # NODE PATH
@@ -102,7 +103,7 @@ find_leader() { # sets `leader` and `follower`
 start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
   local ports id member
   read -r -a ports <<< "$(free_ports 15)"
-  [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from 21000 to 21999 are free"
+  [ "${#ports[@]}" -eq 15 ] || give_up "too few ports from $base_port to $((base_port + 999)) are free"
   client_ports=("${ports[@]:3:3}")
   plain_ports=("${ports[@]:6:3}")
   cluster_ports=("${ports[@]:9:3}")
@@ -113,7 +114,7 @@ start_cluster() { # PROFILE TIMEOUT-MILLIS [LINE-OF-SETTINGS...]
       for member in "${node_ids[@]}"; do
         echo "  - {id: $member, peer: \"127.0.0.1:${ports[member]}\", client: \"127.0.0.1:${client_ports[member]}\"}"
       done
-      echo "redis: {port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2}"
+      echo "redis: {port: ${plain_ports[id]}, clusterPort: ${cluster_ports[id]}, timeoutMillis: $2${redis_settings:+, $redis_settings}}"
       echo "http: {port: ${http_ports[id]}}"
     } > "$work/node$id.yaml"
     "$java" "${small_jvm[@]}" -jar "$jar" --conf "$work/node$id.yaml" > "$work/node$id.log" 2>&1 &
