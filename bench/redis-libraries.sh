@@ -57,6 +57,7 @@ run_job() { # LIBRARY ARGUMENT...
   esac
 }
 
+# shellcheck disable=SC2317 # await calls it
 is_waiting() { # POSITION: whether that job is ready for the failover, or has ended
   [ -e "$work/${libraries[$1]}.ready" ] || ! kill -0 "${job_pids[$1]}" 2> /dev/null
 }

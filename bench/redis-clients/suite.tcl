@@ -6,14 +6,32 @@
 namespace eval suite {
     # Commands, or beginnings of them, that Tenure does not have. EVAL: no test sends one of the scripts that Tenure knows.
     variable lacking {
-        setbit getbit setrange getrange substr lcs
+        setbit getbit substr lcs
         lpush rpush sadd hset hmset zadd xadd xgroup geoadd
-        object memory debug {config set} eval swapdb {select [1-9]*}
+        object debug {config set} eval swapdb move randomkey {select [1-9]*} {copy * * db [1-9]*}
         save shutdown bgrewriteaof replicaof sync
     }
 
     # Tests that fail, some only now and then, each with a pattern of how, and the reason.
     variable known {
+        {Keyspace notifications: we receive keyevent notifications} {Expected '*__keyevent@*' to be equal to '*__keyspace@*'}
+        {it turns the keyspace channels off with CONFIG SET; Tenure always sends on both kinds of channels}
+
+        {Keyspace notifications: general events test} {Expected '* expire' to be equal to '* set'}
+        {it turns the event set off with CONFIG SET, and wants the event expire; Tenure always sends set, del and expired}
+
+        {Keyspace notifications: expired events (triggered expire)} {Expected '*expired foo' to be equal to '*foo set'}
+        {it turns the event set off with CONFIG SET; Tenure sends it before the event expired}
+
+        {Keyspace notifications: expired events (background expire)} {Expected '*expired foo' to be equal to '*foo set'}
+        {it turns the event set off with CONFIG SET; Tenure sends it before the event expired}
+
+        {Keyspace notifications: test CONFIG GET/SET of event flags} {Expected 'gKE' to be equal to *}
+        {CONFIG SET selects no events}
+
+        {Keyspace notifications: new key test} {ERR notify-keyspace-events is always *}
+        {the log does not say whether a key is new}
+
         {PEXPIRETIME returns absolute expiration time in milliseconds} {Expected '*' to be equal to '*'}
         {deadlines are kept in the cluster's own time, so a date comes back later by the time that the requests were under way}
 
@@ -77,6 +95,9 @@ proc suite::send {id method args} {
     set words [string tolower [list $method [lindex $args 0]]]
     switch -- $words {
         {function flush} - {debug log} - {debug set-active-expire} {return OK}
+        {config set} {
+            if {[lindex $args 1] eq "notify-keyspace-events"} {tailcall ::redis::__dispatch___of_redis $id $method {*}$args}
+        }
         {debug sleep} {after [expr {int([lindex $args 1] * 1000)}]; return OK}
         {debug populate} {
             for {set key 0} {$key < [lindex $args 1]} {incr key} {send $id setnx key:$key value:$key}
@@ -84,7 +105,7 @@ proc suite::send {id method args} {
         }
     }
     foreach pattern $suite::lacking {
-        if {[string match $pattern [lrange $words 0 [llength $pattern]-1]]} {
+        if {[string match $pattern [string tolower [lrange [list $method {*}$args] 0 [llength $pattern]-1]]]} {
             lack [string map {{[1-9]*} {of another database}} [string toupper $pattern]]
         }
     }

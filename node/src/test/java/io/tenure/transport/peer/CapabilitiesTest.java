@@ -6,6 +6,7 @@ import io.tenure.protocol.HostPort;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.Publication;
 import io.tenure.raft.Message;
 import io.tenure.transport.Await;
 import java.io.DataInputStream;
@@ -16,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class CapabilitiesTest {
@@ -53,6 +55,11 @@ final class CapabilitiesTest {
                 hello.writeTo(socket.getOutputStream());
                 Await.until("the link", () -> node.links.isUp(2));
 
+                node.loop
+                        .submit(() -> node.links.publications().send(Publication.getDefaultInstance()))
+                        .syncUninterruptibly();
+                // A publication would be written by a timer that was set before this one.
+                node.loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).syncUninterruptibly();
                 node.links.send(2, new Message.ReadIndex(3, 1));
                 node.links.send(2, new Message.ReadIndexReply(3, 1, 7));
                 node.links.flush();

@@ -1,0 +1,176 @@
+package io.tenure.api.redis.pubsub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.protocol.Link;
+import io.tenure.protocol.Transport;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyState;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.Publication;
+import io.tenure.protocol.proto.WatchReply;
+import io.tenure.security.Needs;
+import io.tenure.stage.Clock;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.Network;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** When the broker sends a message, and when it disconnects instead. The test plays the gateway and the peers. */
+final class BrokerTest {
+    private static final String EVENTS = "__keyevent@0__:del";
+    private static final int BUDGET_BYTES = 1 << 20;
+
+    private long nowNanos;
+    private final Clock clock = () -> nowNanos;
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final List<Long> polledAfter = new ArrayList<>();
+    private Consumer<ClientReply> replies;
+    private final Broker broker = new Broker(new Broker.Node(
+            new Network(loop.eventLoop(), Transport.NIO, clock, Runnable::run, new ClientMemory(BUDGET_BYTES, clock)),
+            Databases.ONLY_ZERO,
+            publication -> {},
+            () -> 5,
+            () -> 0,
+            this::connect));
+
+    private Link connect(Consumer<ClientReply> receiver) {
+        replies = receiver;
+        return new Link() {
+            @Override
+            public void send(ClientRequest request) {
+                polledAfter.add(request.getWatch().getAfterIndex());
+            }
+
+            @Override
+            public void flush() {
+                // Nothing is buffered.
+            }
+
+            @Override
+            public void close() {
+                replies = null;
+            }
+        };
+    }
+
+    private static final class Client implements Subscriber.Connection {
+        private final boolean isUser;
+        private int messages = -1; // The confirmation does not count.
+        private boolean hasEnded;
+
+        Client(boolean isUser) {
+            this.isUser = isUser;
+        }
+
+        @Override
+        public void push(Reply message) {
+            messages++;
+        }
+
+        @Override
+        public void end() {
+            hasEnded = true;
+        }
+
+        @Override
+        public boolean may(Needs needs) {
+            return true;
+        }
+
+        @Override
+        public boolean isUser() {
+            return isUser;
+        }
+    }
+
+    private Client subscribe(String channel, boolean isUser, long appliedIndex) {
+        Client client = new Client(isUser);
+        broker.newSubscriber(client).subscribe(channel.getBytes(StandardCharsets.UTF_8), false, appliedIndex);
+        return client;
+    }
+
+    private void runAll() {
+        while (loop.runScheduledPendingTasks() >= 0) {
+            loop.runPendingTasks();
+        }
+    }
+
+    private void reply(Outcome outcome, WatchReply.Builder watch) {
+        replies.accept(ClientReply.newBuilder()
+                .setOutcome(outcome)
+                .setIndex(20)
+                .setWatch(watch)
+                .build());
+        runAll();
+    }
+
+    private static Publication.Builder news() {
+        return Publication.newBuilder().setChannel(ByteString.copyFromUtf8("news"));
+    }
+
+    @Test
+    void aUserReceivesNothingFromANodeThatKnowsNewerRights() {
+        Client user = subscribe("news", true, 0);
+        Client root = subscribe("news", false, 0);
+        broker.onPublication(news().setUsersVersion(5).build());
+        broker.onPublication(news().setUsersVersion(6).build());
+        runAll();
+
+        assertThat(List.of(user.messages, root.messages)).containsExactly(1, 2);
+        assertThat(List.of(user.hasEnded, root.hasEnded)).containsExactly(true, false);
+        assertThat(polledAfter)
+                .as("no watch without a subscriber to notifications")
+                .isEmpty();
+    }
+
+    @Test
+    void aBacklogBeyondItsShareDisconnectsSubscribers() {
+        Client client = subscribe("news", false, 0);
+        for (int i = 0; i < 10; i++) {
+            broker.onPublication(news().setMessage(ByteString.copyFrom(new byte[BUDGET_BYTES / 10]))
+                    .build());
+        }
+        runAll();
+
+        assertThat(client.messages).isEqualTo(3);
+        assertThat(client.hasEnded).isTrue();
+    }
+
+    @Test
+    void aSubscriberIsNotifiedOnlyOfLaterChanges() {
+        Client early = subscribe(EVENTS, false, 10);
+        Client late = subscribe(EVENTS, false, 15);
+        reply(
+                Outcome.DONE,
+                WatchReply.newBuilder()
+                        .addChanges(KeyState.newBuilder()
+                                .setVersion(KeyVersion.newBuilder().setRevision(15))));
+
+        assertThat(List.of(early.messages, late.messages)).containsExactly(1, 0);
+        assertThat(polledAfter).containsExactly(10L, 20L);
+    }
+
+    @Test
+    void aGapInTheChangesDisconnectsOnlySubscribersToNotifications() {
+        Client ofNews = subscribe("news", false, 0);
+        Client behind = subscribe(EVENTS, false, 10);
+        reply(Outcome.DONE, WatchReply.newBuilder().setCompacted(true));
+        Client cutOff = subscribe(EVENTS, false, 30);
+        nowNanos += ChangeFeed.STALL_NANOS_MAX;
+        assertThat(behind.hasEnded).isTrue();
+        reply(Outcome.NOT_CURRENT, WatchReply.newBuilder());
+
+        assertThat(List.of(ofNews.hasEnded, cutOff.hasEnded)).containsExactly(false, true);
+        assertThat(polledAfter).containsExactly(10L, 30L);
+    }
+}
