@@ -62,7 +62,7 @@ public final class BadSettings {
                 ":7: redis.databases.2: app/ is not allowed: it overlaps the prefix of database 1, so FLUSHDB would delete keys of both; allowed: a prefix that does not start with another, and that no other starts with");
         added(
                 "redis: {databases: {1: a b}}",
-                ":7: redis.databases.1: \"a b\" is not allowed; allowed: 1 to 64 ASCII characters without spaces, such as \"cache:\"");
+                ":7: redis.databases.1: a b is not allowed; allowed: 1 to 64 ASCII characters without spaces, such as \"cache:\"");
     }
 
     private static void text() {
