@@ -41,6 +41,7 @@
     <jline.version>4.5.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <logback.version>1.6.6</logback.version>
+    <luajava.version>4.0.2</luajava.version>
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -318,6 +319,28 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>luajava</artifactId>
+        <version>${luajava.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51</artifactId>
+        <version>${luajava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51-platform</artifactId>
+        <version>${luajava.version}</version>
+        <classifier>natives-desktop</classifier>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>

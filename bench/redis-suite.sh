@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs Redis' own tests of strings, counters, expiry, transactions, scans and pub/sub against a cluster of three of its own, through a node
+# Runs Redis' own tests of strings, counters, expiry, transactions, scans, pub/sub and scripts against a cluster of its own, through a node
 # that forwards. Prints how many passed, each that failed with its reason, and how many were left out for which command that Tenure lacks.
 #
 #   bench/redis-suite.sh [--verbose]      names each test, also those that passed or were left out
-#                        [--units A,B]    of type/incr, expire, multi, scan, type/string, keyspace, pubsub; all by default
+#                        [--units A,B]    of type/incr, expire, multi, scan, type/string, keyspace, pubsub, scripting; all by default
 #                        [--source DIR]   Redis' unpacked source, of version 7.0; by default it is fetched from Debian
 #                        [--jar FILE]     the node; by default node/target/node.jar, built if its sources are newer
 #
@@ -20,7 +20,7 @@ me="redis-suite.sh"
 jar=""
 redis_source=""
 verbose=0
-files=(type/incr expire multi scan type/string keyspace pubsub)
+files=(type/incr expire multi scan type/string keyspace pubsub scripting)
 while [ $# -gt 0 ]; do
   case "$1" in
     --help | -h) usage; exit 0 ;;

@@ -4,11 +4,13 @@
 #
 # A test is left out when it comes to send a command that is listed here as lacking, never by its name.
 namespace eval suite {
-    # Commands, or beginnings of them, that Tenure does not have. EVAL: no test sends one of the scripts that Tenure knows.
+    # Commands, or beginnings of them, that Tenure does not have. They also count inside a script.
     variable lacking {
         setbit getbit substr lcs
         lpush rpush sadd hset hmset zadd xadd xgroup geoadd
-        object debug {config set} eval swapdb move randomkey {select [1-9]*} {copy * * db [1-9]*}
+        object debug {config set} swapdb move randomkey {select [1-9]*} {copy * * db [1-9]*}
+        function fcall acl {config resetstat} {script debug} {cluster reset}
+        blpop brpop brpoplpush blmove bzpopmin bzpopmax xread spop
         save shutdown bgrewriteaof replicaof sync
     }
 
@@ -90,11 +92,18 @@ proc suite::lack {what} {
     error "Tenure lacks $what"
 }
 
+proc suite::checkScript {text} {
+    if {[regexp {\m(cmsgpack|bit)\.} $text -> library]} {lack "the Lua library $library"}
+    foreach {call command} [regexp -all -inline {redis\.p?call\(['"](\w+)} $text] {
+        if {[string tolower $command] in $suite::lacking} {lack [string toupper $command]}
+    }
+}
+
 # What only sets the scene is done by other means, or not at all.
 proc suite::send {id method args} {
     set words [string tolower [list $method [lindex $args 0]]]
     switch -- $words {
-        {function flush} - {debug log} - {debug set-active-expire} {return OK}
+        {function flush} - {debug log} - {debug set-active-expire} - {debug set-disable-deny-scripts} {return OK}
         {config set} {
             if {[lindex $args 1] eq "notify-keyspace-events"} {tailcall ::redis::__dispatch___of_redis $id $method {*}$args}
         }
@@ -104,6 +113,7 @@ proc suite::send {id method args} {
             return OK
         }
     }
+    if {[string match eval* [lindex $words 0]]} {checkScript [lindex $args 0]}
     foreach pattern $suite::lacking {
         if {[string match $pattern [string tolower [lrange [list $method {*}$args] 0 [llength $pattern]-1]]]} {
             lack [string map {{[1-9]*} {of another database}} [string toupper $pattern]]

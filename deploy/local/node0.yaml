@@ -33,6 +33,9 @@ redis:
 #   readOnlyStalenessMillis: 0     # How stale a GET may be after READONLY. With 0, it is linearizable.
 #   databases: {1: "cache:"}       # The key prefix of each database number. Without a prefix, database 0 has all keys.
 #   keyspaceNotifications: true    # Whether clients can subscribe to changes of keys.
+#   scripts: true                  # Run Lua scripts. With false, only the well-known lock scripts work.
+#   scriptMillisMax: 1000          # A script that runs longer gets an error, and has no effect.
+#   scriptMemoryBytesMax: 64 MiB   # So does a script that uses more memory. Scripts run in a separate process.
 
 # The port for metrics, health checks and the key API (docs/http.md). It is off unless it is set.
 http:

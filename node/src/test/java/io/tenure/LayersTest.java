@@ -236,7 +236,8 @@ final class LayersTest {
                 not(in("raft..", "stage", "model", "cluster", "storage.entry", "kv.txn", "kv.watch")),
                 resideInAPackage("org.slf4j.."));
         onlyThese(in("storage.entry"), resideInAPackage("net.openhft.."));
-        onlyThese(in("storage.disk", "config", "server.certs", "server.demo"), FILES);
+        onlyThese(in("storage.disk", "config", "server.certs", "server.demo", "server.lua"), FILES);
+        onlyThese(in("server.lua"), resideInAPackage("party.iroiro.."));
         onlyThese(not(in("raft..", "stage", "model", "storage..")), in("protocol.."));
     }
 

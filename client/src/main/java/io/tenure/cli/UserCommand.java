@@ -102,6 +102,9 @@ final class UserCommand extends Subcommand {
         @Option(names = "--monitor", description = "Allow seeing metrics, slow writes and members.")
         private boolean monitor;
 
+        @Option(names = "--scripts", description = "Allow running Lua scripts on the Redis ports.")
+        private boolean scripts;
+
         @Option(
                 names = "--admin",
                 description = "Allow everything, including backups and changes of users and members.")
@@ -113,7 +116,7 @@ final class UserCommand extends Subcommand {
                     .forEach(prefix -> kv.err()
                             .println("kv: the * in " + KeyAnswers.quote(prefix)
                                     + " is not a wildcard; it matches only a literal *"));
-            return new Rights(read, write, monitor, admin);
+            return new Rights(read, write, monitor, admin, scripts);
         }
     }
 
@@ -276,7 +279,8 @@ final class UserCommand extends Subcommand {
         public Integer call() {
             Rights rights = options.rights(kv());
             if (rights.equals(Rights.NONE) != hasNoRights) {
-                throw usageError("give either --no-rights, or at least one of --read, --write, --monitor and --admin");
+                throw usageError(
+                        "give either --no-rights, or at least one of --read, --write, --scripts, --monitor and --admin");
             }
             return print(kv().client().users().setRights(name, rights));
         }

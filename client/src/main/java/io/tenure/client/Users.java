@@ -254,6 +254,7 @@ public final class Users {
         return user.toBuilder()
                 .setMonitor(Objects.requireNonNull(rights, "rights is null").monitor())
                 .setAdmin(rights.admin())
+                .setScripts(rights.scripts())
                 .clearReadPrefixes()
                 .addAllReadPrefixes(rights.readPrefixes().stream()
                         .map(prefix -> Utf8.encode("prefix", prefix))
@@ -274,7 +275,8 @@ public final class Users {
                         .map(ByteString::toStringUtf8)
                         .toList(),
                 user.getMonitor(),
-                user.getAdmin());
+                user.getAdmin(),
+                user.getScripts());
         return new User(
                 user.getName(),
                 rights,

@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
  * @param readOnlyStalenessMillis how stale a GET after READONLY may be; 0 makes it linearizable
  * @param databases the key prefix of each database number
  * @param keyspaceNotifications whether clients can subscribe to changes of keys
+ * @param scripts whether Lua scripts run; the recognized lock scripts work either way
+ * @param scriptMillisMax how long one script may run, not counting its waits for keys
+ * @param scriptMemoryBytesMax how much memory the Lua values of one script may use
  */
 public record SettingsRedis(
         int port,
@@ -28,7 +31,10 @@ public record SettingsRedis(
         int timeoutMillis,
         int readOnlyStalenessMillis,
         Map<Integer, String> databases,
-        boolean keyspaceNotifications) {
+        boolean keyspaceNotifications,
+        boolean scripts,
+        int scriptMillisMax,
+        int scriptMemoryBytesMax) {
     /** Jedis gives up after 2 s, and sends again. */
     private static final int TIMEOUT_MILLIS = 1_500;
 
@@ -47,7 +53,10 @@ public record SettingsRedis(
                 section.whole("timeoutMillis", TIMEOUT_MILLIS, 100, HOUR_MILLIS),
                 section.whole("readOnlyStalenessMillis", 0, 0, HOUR_MILLIS),
                 readDatabases(section.section("databases", DATABASE_NUMBERS, "a key prefix for any of the numbers ")),
-                section.bool("keyspaceNotifications", true));
+                section.bool("keyspaceNotifications", true),
+                section.bool("scripts", true),
+                section.whole("scriptMillisMax", 1_000, 10, 60_000),
+                section.bytes("scriptMemoryBytesMax", 64 << 20, 8 << 20, 1 << 30));
     }
 
     private static Map<Integer, String> readDatabases(SettingsSection section) {

@@ -21,6 +21,7 @@ import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
@@ -102,6 +103,9 @@ public final class ClientGateway implements Stage {
 
     /** So many of {@link #answered} are flushed before more replies are taken, so that replies do not pile up in buffers. */
     private int flushesOwed;
+
+    /** Null unless this node runs scripts. */
+    private ScriptHost scripts;
 
     /** A connected client. Made by {@link #connect}. */
     public static final class Client {
@@ -198,6 +202,7 @@ public final class ClientGateway implements Stage {
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case BACKUP -> onBackup(client, id, request.getBackup());
             case MEMBERS, USERS -> onAdmin(client, request);
+            case SCRIPT -> onScript(client, id, request.getScript());
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));
         }
@@ -575,7 +580,27 @@ public final class ClientGateway implements Stage {
         }
     }
 
-    private boolean leads() {
+    /** Accepts the scripts that other nodes hand over. Call it before the client port opens. */
+    public void runScriptsWith(ScriptHost host) {
+        scripts = host;
+    }
+
+    public boolean runsScripts() {
+        return scripts != null;
+    }
+
+    private void onScript(Client client, long id, ScriptRequest request) {
+        if (scripts == null) {
+            respond(client, responses.invalid(id, "this node does not run scripts"));
+        } else if (!leads()) {
+            respond(client, responses.notLeader(id));
+        } else {
+            scripts.run(gate.caller(), request, reply -> send(client, responses.scripted(id, reply)));
+        }
+    }
+
+    /** Whether this node is the leader, as far as it knows. */
+    public boolean leads() {
         return responses.status().role() == Role.LEADER;
     }
 

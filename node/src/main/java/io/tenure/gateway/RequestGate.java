@@ -67,6 +67,11 @@ final class RequestGate {
         return checked.identity().kind() == Identity.Kind.USER ? access.users().version() : Users.ANY_VERSION;
     }
 
+    /** The caller of the last check. For a forwarded request, that is the Redis or HTTP client. */
+    Caller caller() {
+        return caller;
+    }
+
     /** Whether a check against this version still holds. */
     boolean isCurrent(long version) {
         return version == Users.ANY_VERSION || version == access.users().version();

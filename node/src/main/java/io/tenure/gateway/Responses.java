@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
 import io.tenure.protocol.proto.WatchReply;
@@ -111,6 +112,16 @@ final class Responses {
         List<Integer> others =
                 cluster.members().current().idsOf(member -> member.isInNewHalf() && member.id() != cluster.nodeId());
         return others.isEmpty() ? Reply.NO_LEADER : others.get(Math.floorMod(redirects++, others.size()));
+    }
+
+    ClientReply scripted(long requestId, ScriptReply reply) {
+        return answer(requestId, Outcome.DONE, status().term(), status().leader())
+                .setScript(reply)
+                .build();
+    }
+
+    ClientReply notLeader(long requestId) {
+        return notDone(requestId, Outcome.NOT_LEADER, "");
     }
 
     ClientReply invalid(long requestId, String reason) {

@@ -13,11 +13,11 @@ import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.storage.entry.KeyValue;
 
 /** Encodes transaction results and keys for the wire, on any thread. Values are immutable and are not copied. */
-final class TxnResultCodec {
+public final class TxnResultCodec {
     private TxnResultCodec() {}
 
     /** Of the transaction that came to stand at {@code index}. */
-    static TransactionReply encode(TxnResult verdict, long index) {
+    public static TransactionReply encode(TxnResult verdict, long index) {
         TransactionReply.Builder reply = TransactionReply.newBuilder()
                 .setHeld(verdict.held())
                 .setChanged(verdict.changed())

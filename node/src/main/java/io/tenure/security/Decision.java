@@ -59,6 +59,8 @@ final class Decision implements Needs.Visitor {
                             ? who() + " may not manage users; that needs the admin role or the root certificate"
                             : "users can be managed only over TLS, with the root certificate or as an admin; see docs/security.md";
                 case MONITOR -> who() + " may not do this; it needs the monitor role";
+                case SCRIPTS ->
+                    who() + " may not run Lua scripts; an administrator can allow that with \"kv user set --scripts\"";
                 default -> who() + " may not do this; it needs the admin role or the root certificate";
             };
         }
@@ -74,7 +76,8 @@ final class Decision implements Needs.Visitor {
             case USER ->
                 privilege == Privilege.IDENTITY
                         || user.record().getAdmin()
-                        || (privilege == Privilege.MONITOR && user.record().getMonitor());
+                        || (privilege == Privilege.MONITOR && user.record().getMonitor())
+                        || (privilege == Privilege.SCRIPTS && user.record().getScripts());
             case NEEDS_TLS, NOBODY -> false;
         };
     }

@@ -40,6 +40,7 @@ public interface Needs {
             case SCAN -> visitor -> visitor.readsRange(request.getScan().getSpan());
             case WATCH -> visitor -> visitor.readsRange(request.getWatch().getSpan());
             case TRANSACTION -> of(request.getTransaction());
+            case SCRIPT -> of(Privilege.SCRIPTS); // Its keys are checked as it uses them.
             case OPEN_SESSION -> of(Privilege.IDENTITY);
             case STATUS ->
                 of(
@@ -64,7 +65,7 @@ public interface Needs {
     /** A step counts even if it would be skipped, because skipping reveals its condition. */
     static Needs of(TransactionRequest transaction) {
         return visitor -> {
-            visitor.needs(Privilege.IDENTITY);
+            visitor.needs(transaction.getForScript() ? Privilege.SCRIPTS : Privilege.IDENTITY);
             transaction.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
             for (KeyStep step : transaction.getStepsList()) {
                 step.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));

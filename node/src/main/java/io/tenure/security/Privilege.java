@@ -4,6 +4,8 @@ package io.tenure.security;
 public enum Privilege {
     /** Any identity. Clients need the status and the members to find the leader. */
     IDENTITY,
+    /** Running Lua scripts. The lock scripts that the Redis ports recognize do not need it. */
+    SCRIPTS,
     /** Metrics, slow writes, placement and the health of members. */
     MONITOR,
     /** Changing the members. A node certificate may do that too, because {@code tenure join} has no other. */

@@ -26,6 +26,7 @@ public final class UserText {
     public static String rightsOf(UserRecord record) {
         StringBuilder text = new StringBuilder();
         text.append(record.getMonitor() ? " monitor" : "").append(record.getAdmin() ? " admin" : "");
+        text.append(record.getScripts() ? " scripts" : "");
         record.getReadPrefixesList().forEach(prefix -> text.append(" read=").append(escape(prefix)));
         record.getWritePrefixesList().forEach(prefix -> text.append(" write=").append(escape(prefix)));
         return text.toString();
@@ -48,6 +49,7 @@ public final class UserText {
                     case "removed" -> isRemoved = true;
                     case "monitor" -> record.setMonitor(true);
                     case "admin" -> record.setAdmin(true);
+                    case "scripts" -> record.setScripts(true);
                     case "read=" -> record.addReadPrefixes(unescape(value));
                     case "write=" -> record.addWritePrefixes(unescape(value));
                     case "token=" -> record.addTokenHashes(ByteString.copyFrom(HEX.parseHex(value)));

@@ -7,6 +7,10 @@ import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.script.LoadedScripts;
+import io.tenure.api.redis.script.ScriptCluster;
+import io.tenure.api.redis.script.ScriptLimits;
+import io.tenure.api.redis.script.ScriptRunner;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
@@ -18,6 +22,7 @@ import io.tenure.config.SettingsRedis;
 import io.tenure.protocol.HostPort;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
+import io.tenure.server.lua.LuaEngine;
 import io.tenure.storage.format.StorageException;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.ClientServer;
@@ -57,6 +62,9 @@ final class Listeners {
     private final List<RedisPort> redisPorts = new ArrayList<>();
     private PeerLinks links;
     private PeerServer peers;
+
+    /** Null unless the node runs scripts. */
+    private LuaEngine lua;
 
     /** Null until it listens. Any thread may read it. */
     private volatile ClientServer clients;
@@ -106,7 +114,13 @@ final class Listeners {
                 replica.store(),
                 newBroker(replica, databases),
                 replica.store()::size,
-                replica.store().deadlines()::size);
+                replica.store().deadlines()::size,
+                new LoadedScripts(),
+                redis.scripts()
+                                && (redis.bind().isPresent()
+                                        || redis.clusterBind().isPresent())
+                        ? newScriptRunner(replica, forwarder, limits)
+                        : null);
         peers.announce(new RedisAddresses(
                 redis.bind()
                         .map(bind -> openRedis(node, redisLimits, false, bind))
@@ -116,6 +130,7 @@ final class Listeners {
                         .orElse(null)));
         if (!redisPorts.isEmpty()) {
             links.publications().deliverTo(node.broker());
+            redisPorts.get(0).acceptScriptsOfOtherNodes(replica.gatewayStage().wakeup());
         }
         openPeerPort();
         ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
@@ -131,6 +146,21 @@ final class Listeners {
                 () -> replica.access().users().version(),
                 replica.store()::appliedIndex,
                 settings.redis().keyspaceNotifications() ? Broker.changesFrom(replica.gateway()) : null));
+    }
+
+    private ScriptRunner newScriptRunner(Replica replica, Forwarder forwarder, ClientServerLimits limits) {
+        SettingsRedis redis = settings.redis();
+        lua = new LuaEngine(
+                redis.scriptMillisMax(),
+                redis.scriptMemoryBytesMax(),
+                List.of(System.getProperty("java.io.tmpdir"), settings.nodeFolder()));
+        return new ScriptRunner(
+                network,
+                ScriptCluster.of(forwarder, replica.gateway()),
+                replica.access(),
+                new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redis.timeoutMillis()),
+                lua,
+                lua.scriptThread());
     }
 
     void openPeerPort() {
@@ -181,6 +211,9 @@ final class Listeners {
 
     void close() {
         redisPorts.forEach(RedisPort::close);
+        if (lua != null) {
+            lua.close();
+        }
         if (clients != null) {
             clients.close();
         }

@@ -40,10 +40,10 @@ public final class SecuredPorts implements AutoCloseable {
     /** Each user may also write {@code free/}, so that a request can mix allowed and forbidden keys. */
     public enum Visitor {
         NOBODY(null),
-        READER(Rights.NONE.withRead("app/"), Need.IDENTITY, Need.READ),
-        WRITER(Rights.NONE.withWrite("app/"), Need.IDENTITY, Need.READ, Need.WRITE),
+        READER(Rights.NONE.withRead("app/").withScripts(), Need.IDENTITY, Need.READ),
+        WRITER(Rights.NONE.withWrite("app/").withScripts(), Need.IDENTITY, Need.READ, Need.WRITE),
         OTHER_WRITER(Rights.NONE.withWrite("other/"), Need.IDENTITY),
-        READER_OF_ALL(Rights.NONE.withRead(""), Need.IDENTITY, Need.READ, Need.READ_ALL),
+        READER_OF_ALL(Rights.NONE.withRead("").withScripts(), Need.IDENTITY, Need.READ, Need.READ_ALL),
         ADMIN(Rights.NONE.withAdmin(), Need.values()),
         /** By its certificate, as is root. */
         MONITOR(null, Need.IDENTITY, Need.MONITOR),
@@ -129,7 +129,7 @@ public final class SecuredPorts implements AutoCloseable {
     }
 
     private static Rights toWrite(String... prefixes) {
-        return new Rights(List.of(), List.of(prefixes), false, false);
+        return new Rights(List.of(), List.of(prefixes), false, false, false);
     }
 
     public void removeToken(String name) {

@@ -89,7 +89,7 @@ final class SecuredKvTest {
         assertThat(added.get("tokenId").asText()).isEqualTo(id);
         assertThat(done("user -o json").out())
                 .contains(
-                        "{\"name\":\"json\",\"admin\":false,\"monitor\":true,\"read\":[\"\"],\"write\":[],\"tokenIds\":[\""
+                        "{\"name\":\"json\",\"admin\":false,\"monitor\":true,\"scripts\":false,\"read\":[\"\"],\"write\":[],\"tokenIds\":[\""
                                 + id + "\"]}");
     }
 

@@ -27,6 +27,8 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.OpenSessionRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScanRequest;
+import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.StepKind;
@@ -137,6 +139,7 @@ final class RequestGateTest {
                         request().setMembers(MembersRequest.newBuilder().addRemove(0)),
                         ADMINS + " node");
             case USERS -> Map.of(request().setUsers(UsersRequest.getDefaultInstance()), "root user:admin");
+            case SCRIPT -> Map.of(request().setScript(ScriptRequest.getDefaultInstance()), ADMINS);
             case OPERATION_NOT_SET -> throw new AssertionError(operation);
         };
         allowed.forEach((request, expected) -> assertThat(EVERYBODY.stream()
@@ -148,6 +151,7 @@ final class RequestGateTest {
 
     private boolean isAdmitted(Identity identity, ClientRequest request) {
         node = newNode();
+        node.gateway.runScriptsWith((caller, script, onReply) -> onReply.accept(ScriptReply.getDefaultInstance()));
         ask(identity, request.toBuilder());
         boolean isDenied = connection.sent.stream().anyMatch(reply -> reply.getOutcome() == Outcome.DENIED);
         assertThat(connection.sent).noneMatch(reply -> reply.getOutcome() == Outcome.INVALID);

@@ -116,7 +116,7 @@ public final class ClusterCertificates {
     /** Creates the user, who may write the keys with these prefixes, and returns the user's credentials. */
     public Credentials addUser(TenureClient administrator, String... prefixes) throws IOException {
         Token token = Token.generate();
-        administrator.users().add(USER, new Rights(List.of(), List.of(prefixes), false, false), token);
+        administrator.users().add(USER, new Rights(List.of(), List.of(prefixes), false, false, true), token);
         return trust().withTokenFile(Files.writeString(folder.resolve(USER + ".token"), token.secret()));
     }
 

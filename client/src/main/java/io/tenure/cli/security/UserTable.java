@@ -28,7 +28,10 @@ public final class UserTable {
                 prefix -> prefix.isEmpty() ? "(all keys)" : "'" + OneLine.of(prefix, Limits.KEY_BYTES_MAX) + "'";
         return List.of(
                 user.name(),
-                cell(Stream.of(rights.admin() ? "admin" : "", rights.monitor() ? "monitor" : "")
+                cell(Stream.of(
+                                rights.admin() ? "admin" : "",
+                                rights.monitor() ? "monitor" : "",
+                                rights.scripts() ? "scripts" : "")
                         .filter(role -> !role.isEmpty())),
                 cell(rights.readPrefixes().stream().map(shown)),
                 cell(rights.writePrefixes().stream().map(shown)),
@@ -45,6 +48,7 @@ public final class UserTable {
         json.writeStringField("name", user.name());
         json.writeBooleanField("admin", user.rights().admin());
         json.writeBooleanField("monitor", user.rights().monitor());
+        json.writeBooleanField("scripts", user.rights().scripts());
         writeArray(json, "read", user.rights().readPrefixes());
         writeArray(json, "write", user.rights().writePrefixes());
         writeArray(json, "tokenIds", user.tokenIds());

@@ -117,7 +117,7 @@ final class Delivery {
 
     /** The attempt was refused for now. */
     void retryLater(long now, Operation operation) {
-        if (operation.kind == OperationCase.STATUS) {
+        if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.isOnce())) {
             giveUp(now, operation);
             return;
         }
@@ -483,9 +483,11 @@ final class Delivery {
 
     /** Sends, or goes on waiting for an answer on a connection that has been silent since it was last sent there. */
     private void send(long now, Node node, Operation operation) {
-        String tooLong = Outcomes.tooLongAt(node, operation);
-        if (tooLong != null) {
-            end(operation, Outcomes.invalid(operation, tooLong));
+        String wrong = operation.script == null
+                ? Outcomes.tooLongAt(node, operation)
+                : Outcomes.whyNoScriptAt(node, operation);
+        if (wrong != null) {
+            end(operation, Outcomes.invalid(operation, wrong));
             return;
         }
         Attempt attempt = operation.attemptAt(node);

@@ -88,6 +88,7 @@ final class Node {
 
     int keyBytesMax;
     int valueBytesMax;
+    boolean runsScripts;
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
@@ -162,6 +163,7 @@ final class Node {
         identify(hello.getNodeId());
         keyBytesMax = hello.getKeyBytesMax();
         valueBytesMax = hello.getValueBytesMax();
+        runsScripts = hello.getRunsScripts();
         lastError = null;
         denial = null;
         hasFailedToConnect = false;

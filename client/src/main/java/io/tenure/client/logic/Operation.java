@@ -8,6 +8,7 @@ import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.protocol.proto.RoundTrip;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
@@ -67,6 +68,9 @@ final class Operation {
 
     /** The request, if this operation lists or changes users. */
     UsersRequest users;
+
+    /** The request, if this operation hands a script to the leader. */
+    ScriptRequest script;
 
     /** Of a read of many. */
     List<ByteString> keys;
@@ -159,7 +163,10 @@ final class Operation {
 
     /** Whether an attempt that got no response may have changed something. */
     boolean mayHaveEffect() {
-        return isWrite || kind == OperationCase.TRANSFER || (users != null && (users.hasPut() || users.hasRemove()));
+        return isWrite
+                || script != null
+                || kind == OperationCase.TRANSFER
+                || (users != null && (users.hasPut() || users.hasRemove()));
     }
 
     boolean isRead() {
@@ -199,15 +206,16 @@ final class Operation {
 
     /**
      * Whether it must not be tried again once an attempt has got lost: to have any other node lead, twice, would move leadership
-     * twice.
+     * twice, and a script has no request ID that would keep it from running twice.
      */
     boolean isOnce() {
-        return kind == OperationCase.STATUS || (kind == OperationCase.TRANSFER && target == ANY && uncertain > 0);
+        return kind == OperationCase.STATUS
+                || ((script != null || (kind == OperationCase.TRANSFER && target == ANY)) && uncertain > 0);
     }
 
     /** Whether an attempt may take as long as the operation. */
     boolean isPatient() {
-        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER;
+        return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || script != null;
     }
 
     void note(int node, long term, String cause) {

@@ -72,6 +72,7 @@ final class Outcomes {
                                         .build());
             case MEMBERS -> request.setMembers(operation.members);
             case USERS -> request.setUsers(operation.users);
+            case SCRIPT -> request.setScript(operation.script);
             case BACKUP, OPERATION_NOT_SET ->
                 throw new IllegalArgumentException("the request logic does not send " + operation.kind);
         };
@@ -96,6 +97,7 @@ final class Outcomes {
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
             case USERS -> new Result.Users(reply);
+            case SCRIPT -> new Result.Scripted(reply.getScript());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
             default -> throw new IllegalStateException("no result is defined for " + operation.kind);
         };
@@ -174,6 +176,13 @@ final class Outcomes {
         return isShort ? null : tooLong(operation, node.keyBytesMax, node.valueBytesMax);
     }
 
+    /** Why this node cannot be sent a script, or null if it can. */
+    static String whyNoScriptAt(Node node, Operation operation) {
+        return node.runsScripts
+                ? tooLargeForFrame(operation, operation.script.getSerializedSize(), node.valueBytesMax)
+                : node.name() + " does not run scripts";
+    }
+
     /** What is too long, or null. A limit of 0 is not known. */
     static String tooLong(Operation operation, int keyBytesMax, int valueBytesMax) {
         if (operation.transaction != null || operation.keys != null) {
@@ -196,11 +205,13 @@ final class Outcomes {
         int bytes = operation.transaction == null
                 ? GetManyRequest.newBuilder().addAllKeys(operation.keys).build().getSerializedSize()
                 : operation.transaction.getSerializedSize();
+        return wrong == null ? tooLargeForFrame(operation, bytes, valueBytesMax) : wrong;
+    }
+
+    private static String tooLargeForFrame(Operation operation, int bytes, int valueBytesMax) {
         int callerBytes = operation.forwardedFor == null ? 0 : operation.forwardedFor.getSerializedSize();
         int bytesMax = Limits.clientFrameBytesMax(valueBytesMax) - NAME_BYTES_MAX - callerBytes;
-        return wrong == null && bytes > bytesMax
-                ? "request of " + bytes + " bytes in total: the limit is " + bytesMax
-                : wrong;
+        return bytes > bytesMax ? "request of " + bytes + " bytes in total: the limit is " + bytesMax : null;
     }
 
     /** Why a node calls a request invalid; one that reads only format 1 does not see what it does not know. */

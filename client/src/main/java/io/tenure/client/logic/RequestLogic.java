@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
@@ -212,6 +213,16 @@ public final class RequestLogic {
         }
         wantTurn(now);
         return operation.id;
+    }
+
+    /**
+     * For a node's forwarder: hands a script to the leader. It is sent again only after a refusal, and fails as invalid without being sent
+     * if the leader does not run scripts.
+     */
+    public long script(long now, ScriptRequest request, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.SCRIPT, now, deadlineNanos);
+        operation.script = request;
+        return submit(now, operation);
     }
 
     /** Up to which index the log is reflected in what this client was told at most: where its session stands. */

@@ -5,6 +5,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.TransactionReply;
 import java.util.List;
 
@@ -45,6 +46,9 @@ public sealed interface Result {
 
     /** The leader's response to a request about users. */
     record Users(ClientReply reply) implements Result {}
+
+    /** The leader has run a script, or has given up on it. */
+    record Scripted(ScriptReply reply) implements Result {}
 
     /** The node leads. */
     record Transferred(int leader, long term) implements Result {}

@@ -15,6 +15,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.MembersRequest;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
+import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.tls.Dialer;
@@ -165,6 +166,16 @@ public final class Forwarder implements Stage {
                     request.getSerializedSize(),
                     timeoutMillis,
                     (now, deadline) -> logic.readSpan(now, request, deadline));
+        }
+
+        /** Hands a script to another node that leads. It succeeds with {@link Result.Scripted}. */
+        public CompletableFuture<Result> handOver(ScriptRequest script, int timeoutMillis) {
+            return submit(
+                    "SCRIPT",
+                    Needs.of(Privilege.SCRIPTS),
+                    script.getSerializedSize(),
+                    timeoutMillis,
+                    (now, deadline) -> logic.script(now, script, deadline));
         }
 
         /** Asks one member once. It succeeds with {@link Result.Status}. */

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.Session;
 import io.tenure.protocol.HostPort;
+import io.tenure.stage.Wakeable;
 import io.tenure.transport.Listener;
 import io.tenure.transport.Network;
 import io.tenure.transport.RateLimitedLog;
@@ -49,6 +50,16 @@ public final class RedisPort {
                             channel.remoteAddress().getHostString() + ":"
                                     + channel.remoteAddress().getPort());
                 });
+    }
+
+    /** Lets other nodes hand scripts to this one, if it runs scripts. Call it on one port, before the client port opens. */
+    public void acceptScriptsOfOtherNodes(Wakeable gatewayStage) {
+        if (state.node().scriptRunner() != null) {
+            state.node()
+                    .gateway()
+                    .runScriptsWith((caller, request, onReply) ->
+                            state.runForOtherNode(caller, request, onReply.andThen(reply -> gatewayStage.wake())));
+        }
     }
 
     void accept(Channel channel, String remoteAddress) {

@@ -20,7 +20,7 @@ import java.util.List;
  * changes keys that the overlay covers. It is valid for one leadership, during which the log is never truncated.
  * Confined to the Raft agent's thread.
  */
-public final class PendingState {
+public final class PendingState extends KeySource {
     private static final int CHANGES_MAX = 1_000_000;
 
     /** So little is parsed on demand, without preparation. */
@@ -105,15 +105,7 @@ public final class PendingState {
         return switchIndex > 0;
     }
 
-    /**
-     * The pending state of one key.
-     *
-     * @param state null if the key is absent
-     * @param index the newest entry that changes or deletes the key; 0 if that entry is applied
-     */
-    record Found(KeyState state, long index) {}
-
-    /** Looks a key up, without its value. */
+    @Override
     Found find(byte[] key) {
         Pending found = pending.newest(key);
         byte[] keyValue = isStored(found) ? store.findStamped(key) : found.keyValue();
@@ -129,7 +121,7 @@ public final class PendingState {
         return found == null || found.renewsStoredKey();
     }
 
-    /** The value of a key that is present. Nobody may change its array. */
+    @Override
     ByteBuffer value(byte[] key) {
         Pending found = pending.newest(key);
         byte[] keyValue = isStored(found) ? store.find(key) : found.keyValue();
@@ -137,7 +129,7 @@ public final class PendingState {
         return ByteBuffer.wrap(keyValue, KeyValue.valueStart(keyValue), KeyValue.valueLength(keyValue));
     }
 
-    /** The length of the value of a key that is present, in bytes. */
+    @Override
     int valueLength(byte[] key) {
         Pending found = pending.newest(key);
         return isStored(found) ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());

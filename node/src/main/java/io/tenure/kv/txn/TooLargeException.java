@@ -4,7 +4,7 @@ package io.tenure.kv.txn;
 public final class TooLargeException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    TooLargeException(String message) {
+    public TooLargeException(String message) {
         super(message, null, false, false);
     }
 }

@@ -23,7 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Computes a transaction's result and the changes to log, without modifying the {@link PendingState}. */
+/** Computes a transaction's result and the changes to log, without modifying the {@link KeySource}. */
 public final class TransactionEvaluator {
 
     /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
@@ -59,7 +59,7 @@ public final class TransactionEvaluator {
     }
 
     private final TransactionRequest request;
-    private final PendingState pendingState;
+    private final KeySource pendingState;
     private final int valueBytesMax;
     private final long nowMillis;
     private final Map<ByteString, Draft> drafts = new LinkedHashMap<>();
@@ -84,8 +84,7 @@ public final class TransactionEvaluator {
     /**
      * The request must be well-formed and the pending state caught up. TTLs count from cluster time {@code nowMillis}.
      */
-    public TransactionEvaluator(
-            TransactionRequest request, PendingState pendingState, int valueBytesMax, long nowMillis) {
+    public TransactionEvaluator(TransactionRequest request, KeySource pendingState, int valueBytesMax, long nowMillis) {
         this.nowMillis = nowMillis;
         this.request = request;
         this.pendingState = pendingState;
@@ -369,7 +368,7 @@ public final class TransactionEvaluator {
             return draft.after;
         }
         if (!key.equals(foundKey)) {
-            PendingState.Found pending = pendingState.find(key.toByteArray());
+            KeySource.Found pending = pendingState.find(key.toByteArray());
             restsOnIndex = Math.max(restsOnIndex, pending.index());
             foundKey = key;
             found = pending.state();

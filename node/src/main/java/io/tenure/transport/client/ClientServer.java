@@ -139,7 +139,9 @@ public final class ClientServer {
                 ? null
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
-        return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection);
+        return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
+                .setRunsScripts(gateway.runsScripts())
+                .build();
     }
 
     private static HelloReply denied(String reason) {

@@ -8,6 +8,7 @@ import io.tenure.api.redis.command.PortState;
 import io.tenure.api.redis.command.RedisLimits;
 import io.tenure.api.redis.command.RedisNode;
 import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.cluster.ClusterView;
@@ -115,7 +116,9 @@ final class LaggingFollowerTest {
                 new StateMachine(),
                 Planning.broker(network),
                 () -> 1,
-                () -> 0);
+                () -> 0,
+                new LoadedScripts(),
+                null);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);
         port = new RedisPort(new PortState(node, limits, false, bind));
         port.open(bind);

@@ -11,6 +11,7 @@ import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.script.LoadedScripts;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.kv.store.StateMachine;
@@ -61,7 +62,9 @@ final class Planning {
                 new StateMachine(),
                 broker(network),
                 () -> 1,
-                () -> 0);
+                () -> 0,
+                new LoadedScripts(),
+                null);
         RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), 1000, 0);
         return new PortState(node, limits, isCluster, address);
     }

@@ -6,7 +6,7 @@ import static io.tenure.api.redis.Dialogue.playAtOnce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.api.redis.command.Sha1;
+import io.tenure.api.redis.script.Sha1;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.Versioned;
@@ -131,7 +131,7 @@ final class RedisPortTest {
             TTL a | :<790..799>
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a you | :0
             EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end" 1 a me | :1
-            EVAL "return 1" 0 | -NOPERM Tenure runs no Lua: <text>
+            EVAL "return redis.call('exists', 'a')" 0 | :0
             EVALSHA 0000 1 a me | -NOSCRIPT No matching script. Please use EVAL.
             PING | +PONG
             """;
@@ -484,7 +484,7 @@ final class RedisPortTest {
                 SCRIPT FLUSH x | -ERR SCRIPT FLUSH takes only the option SYNC or ASYNC
                 SCRIPT FLUSH ASYNC | +OK
                 SCRIPT EXISTS | -ERR wrong number of arguments for 'script|exists' command
-                SCRIPT LOAD "return 1" | -NOPERM Tenure runs no Lua: <text>
+                SCRIPT DEBUG YES | -ERR unknown subcommand 'DEBUG'
                 SET a 1 IFEQ 2 IFEQ 3 | -ERR syntax error
                 """.formatted("*".repeat(128) + "x"));
     }

@@ -47,7 +47,9 @@ final class RedisRightsTest {
             get app/k; mget free/k app/k; strlen app/k; exists free/k app/k; type app/k; ttl app/k; pttl app/k; expiretime app/k;
             pexpiretime app/k; watch free/k app/k; keys app/*; scan 0 match app/*; scan 0 match free/* match app/*;
             scan 0 match app/* type hash; getrange app/k 0 1; touch free/k app/k; memory usage app/k;
-            pubsub numsub app/k; pubsub channels app/*; copy app/k free/c replace""",
+            pubsub numsub app/k; pubsub channels app/*; copy app/k free/c replace;
+
+            eval_ro "return 1" 2 free/k app/k; evalsha_ro %s 1 app/k""".formatted(sha1("return 1")),
             Need.WRITE,
             """
             set app/k 1; set app/k 1 nx get; set app/k 1 ifeq guess; setnx app/k 1; setex app/k 99 1; psetex app/k 99000 1;
@@ -396,6 +398,26 @@ final class RedisRightsTest {
             secured.setWritePrefixes("listener", "other/");
             Dialogue.play(root, "exists news/a | :0\npublish news/a secret | :0");
             assertClosed(client);
+        }
+    }
+
+    @Test
+    void luaNeedsItsOwnRightAndEachCallIsAuthorized() throws IOException {
+        try (RespClient reader = connect(Visitor.READER);
+                RespClient writer = connect(Visitor.WRITER);
+                RespClient withoutRight = connect(Visitor.OTHER_WRITER)) {
+            Dialogue.play(withoutRight, """
+                    eval "return 1" 0 | -NOPERM user other_writer may not run Lua scripts<text>
+                    eval "%s" 1 other/lock me | :0""".formatted(RELEASE));
+            Dialogue.play(reader, """
+                    eval "redis.call('set', 'free/k', 'kept') return redis.pcall('set', 'app/k', 1)" 0 | -NOPERM <text>
+                    mget free/k app/k | ["kept", "secret"]
+                    eval "return redis.call('get', 'other/k')" 0 | -NOPERM <text>
+                    eval "math.randomseed(7)" 0 | nil""");
+            String first = call(writer, "eval \"math.randomseed(7) return math.random(1000000)\" 0");
+            assertThat(call(reader, "eval \"return math.random(1000000)\" 0"))
+                    .as("users share no Lua state")
+                    .isEqualTo(first);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.api.redis.command;
 
 import io.tenure.api.redis.keys.Database;
+import io.tenure.api.redis.script.LoadedScripts;
 
 /** What the commands of a transaction can change apart from keys. EXEC works on a {@link #draft}, which an abort throws away. */
 public final class ClientState {
@@ -22,7 +23,7 @@ public final class ClientState {
     String libraryName = "";
     String libraryVersion = "";
 
-    /** Shared by all connections of a listener. */
+    /** Shared by all connections of a node. */
     LoadedScripts scripts;
 
     ClientState(LoadedScripts scripts, Database database) {

@@ -50,7 +50,7 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
         static final Keys PAIRS = new Keys(1, -1, 2);
 
         /** Behind the script and their number. */
-        static final Keys OF_SCRIPT = new Keys(3, 3, 1);
+        static final Keys OF_SCRIPT = new Keys(3, -1, 1);
 
         /** Adds the prefix of the connection's database to the keys. */
         Request stored(Session session, Request request) {
@@ -119,6 +119,10 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
             visitor.needs(Privilege.IDENTITY); // A script may have no key.
             int words = Math.min(request.count(), Commands.WORDS_MAX);
             int end = keys.last() < 0 ? words : Math.min(words, keys.last() + 1);
+            if (keys.equals(Keys.OF_SCRIPT)) {
+                long declared = Request.parseInteger(request.bytes(2)).orElse(0);
+                end = keys.first() + (int) Math.max(0, Math.min(declared, words - keys.first()));
+            }
             for (int place = keys.first(); place < end; place += keys.step()) {
                 if (this == READ_KEYS) {
                     visitor.reads(request.bytes(place));

@@ -41,7 +41,7 @@ public final class Commands {
                         KeyCommands.all(),
                         new Keyspace().all(),
                         Multi.all(),
-                        new Scripts().all(),
+                        Scripts.all(),
                         ConnectionCommands.all(),
                         PubSubCommands.all(),
                         ServerCommands.all(),
@@ -65,6 +65,11 @@ public final class Commands {
         } catch (CommandException e) {
             return Plan.of(e.reply());
         }
+    }
+
+    /** Returns null if there is no such command. Any thread may call it. */
+    Command named(String name) {
+        return byName.get(name);
     }
 
     private Command find(Session session, Request request) {

@@ -9,9 +9,11 @@ import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
- * Turns the commands between MULTI and EXEC into one plan, a command at a time. What they change in the connection takes effect only
+ * Turns the commands between MULTI and EXEC into one plan, a command at a time, or into one job if there are scripts. What they change in the connection takes effect only
  * when the transaction has succeeded.
  */
 final class Exec implements Task.Unfinished {
@@ -21,10 +23,15 @@ final class Exec implements Task.Unfinished {
     private final List<Queued> commands;
     private final List<KeyCondition> conditions;
     private final ClientState draft;
-    private final List<Plan> plans = new ArrayList<>();
+
+    /** Each is a plan or a script job. */
+    private final List<Task> tasks = new ArrayList<>();
+
     private final List<KeyStep> steps = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
     private boolean mayChangeState;
+    private boolean hasScript;
+    private boolean needsTime;
     private long heldBytes;
 
     /** Takes the commands and the conditions of the watched keys, which use {@code heldBytes} of memory. */
@@ -43,26 +50,27 @@ final class Exec implements Task.Unfinished {
 
     @Override
     public Task planMore() {
-        if (plans.size() == commands.size()) {
-            return new Plan(
-                    conditions,
-                    steps,
-                    plans.stream().anyMatch(Plan::needsTime),
-                    this::succeed,
-                    heldBytes,
-                    mayChangeState,
-                    messages);
+        if (tasks.size() == commands.size()) {
+            return hasScript
+                    ? (Task.Job) this::runWithScripts
+                    : new Plan(conditions, steps, needsTime, this::succeed, heldBytes, mayChangeState, messages);
         }
-        Queued next = commands.get(plans.size());
-        if (!(planInDraft(next) instanceof Plan plan)) {
+        Queued next = commands.get(tasks.size());
+        Task task = planInDraft(next);
+        tasks.add(task);
+        mayChangeState |= next.command.mayChangeState();
+        if (task instanceof ScriptJob) {
+            hasScript = true;
+            return this;
+        }
+        if (!(task instanceof Plan plan)) {
             return Plan.of(new Reply.Failure("EXECABORT Transaction discarded because of: its " + next.command.name()
                     + " command is too large for a transaction, or is not allowed in one"));
         }
-        plans.add(plan);
+        needsTime |= plan.needsTime();
         steps.addAll(plan.steps());
         messages.addAll(plan.messages());
         heldBytes += plan.heldBytes();
-        mayChangeState |= next.command.mayChangeState();
         return steps.size() <= Limits.STEPS_MAX
                 ? this
                 : Plan.of(new Reply.Failure("ERR a transaction of more than " + Limits.STEPS_MAX + " steps; split it"));
@@ -84,13 +92,30 @@ final class Exec implements Task.Unfinished {
         }
     }
 
-    private Reply succeed(Results results) {
+    private CompletableFuture<Reply> runWithScripts() {
+        return ScriptJob.transact(session, conditions, tasks).thenApply(reply -> {
+            if (reply.getAborted()) {
+                return Reply.NULL_ARRAY;
+            }
+            commitState();
+            return new Reply.Array(IntStream.range(0, tasks.size())
+                    .mapToObj(place -> ScriptJob.reply(tasks.get(place), reply.getResults(place)))
+                    .toList());
+        });
+    }
+
+    private void commitState() {
         if (mayChangeState) {
             session.state = draft.commit();
         }
-        List<Reply> replies = new ArrayList<>(plans.size());
+    }
+
+    private Reply succeed(Results results) {
+        commitState();
+        List<Reply> replies = new ArrayList<>(tasks.size());
         int from = 0;
-        for (Plan plan : plans) {
+        for (Task task : tasks) {
+            Plan plan = (Plan) task;
             int count = plan.steps().size();
             replies.add(plan.reply(results.part(from, count, count == steps.size())));
             from += count;

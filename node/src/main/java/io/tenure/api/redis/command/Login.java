@@ -44,6 +44,12 @@ public final class Login {
         become(hasBegun ? Identity.UNSECURED : Identity.NOBODY);
     }
 
+    /** For the session of a script, which has no connection that a revocation could close. */
+    void actFor(Caller client) {
+        caller = client;
+        owner = client.identity().toString();
+    }
+
     /** Whether commands may run. Otherwise {@link #begin} is due. */
     public boolean hasBegun() {
         return hasBegun;

@@ -1,12 +1,21 @@
 package io.tenure.api.redis.command;
 
 import io.tenure.api.forward.CatchUp;
+import io.tenure.api.redis.script.LoadedScripts;
+import io.tenure.api.redis.script.ScriptCommands;
+import io.tenure.api.redis.script.ScriptRunner;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.protocol.proto.ScriptResult;
+import io.tenure.security.Caller;
 import io.tenure.transport.client.ClientServerLimits;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** What the connections of one Redis port share. Confined to the network thread. */
 public final class PortState {
@@ -23,7 +32,6 @@ public final class PortState {
     private final boolean isCluster;
     private final Topology topology;
     private final Commands commands = new Commands();
-    private final LoadedScripts scripts = new LoadedScripts();
     private final CatchUp catchUp;
     private final long startNanos;
 
@@ -69,7 +77,27 @@ public final class PortState {
     }
 
     public LoadedScripts scripts() {
-        return scripts;
+        return node.scripts();
+    }
+
+    /** Returns null if Lua scripts are turned off. */
+    ScriptRunner scriptRunner() {
+        return node.scriptRunner();
+    }
+
+    /** Runs a script that another node has handed over. This node publishes its messages, because the reply may be lost. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Publishing does not fail.
+    public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
+        node.scriptRunner().run(caller, request, scriptCommands(), false, reply -> {
+            ScriptReply.Builder published = reply.toBuilder();
+            published.getResultsBuilderList().forEach(ScriptResult.Builder::clearMessages);
+            ScriptJob.publish(node.broker(), List.of(), reply).thenRun(() -> onReply.accept(published.build()));
+        });
+    }
+
+    /** The commands that scripts call. */
+    ScriptCommands.Factory scriptCommands() {
+        return (caller, script) -> new ScriptCalls(this, caller, script);
     }
 
     public boolean knowsLeader() {

@@ -3,6 +3,8 @@ package io.tenure.api.redis.command;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.api.redis.keys.Databases;
 import io.tenure.api.redis.pubsub.Broker;
+import io.tenure.api.redis.script.LoadedScripts;
+import io.tenure.api.redis.script.ScriptRunner;
 import io.tenure.cluster.ClusterView;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.gateway.ClientGateway;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
  * @param databases the databases that clients can select
  * @param data says how much memory a key uses
  * @param keys returns the number of keys on this node
+ * @param scriptRunner null if Lua scripts are turned off
  */
 public record RedisNode(
         Network network,
@@ -34,4 +37,6 @@ public record RedisNode(
         DataMemory data,
         Broker broker,
         LongSupplier keys,
-        LongSupplier expiringKeys) {}
+        LongSupplier expiringKeys,
+        LoadedScripts scripts,
+        ScriptRunner scriptRunner) {}

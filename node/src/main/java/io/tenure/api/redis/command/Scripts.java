@@ -7,142 +7,176 @@ import io.tenure.api.redis.command.Command.Rights;
 import io.tenure.api.redis.resp.CommandException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.script.LockScript;
+import io.tenure.api.redis.script.Script;
+import io.tenure.api.redis.script.ScriptEngine;
+import io.tenure.api.redis.script.ScriptRunner;
+import io.tenure.api.redis.script.Sha1;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.ScriptCall;
 import io.tenure.protocol.proto.StepKind;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import io.tenure.security.Needs;
+import io.tenure.security.Privilege;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
-/**
- * Emulates the well-known scripts that release and renew locks; no Lua is run. A script is recognized by the digest of
- * its text, ignoring spaces, case, semicolons and the kind of quotes. Each becomes one conditional step.
- */
+/** Implements EVAL, EVALSHA, their read-only forms, and SCRIPT. A well-known lock script becomes one step, and any other runs in Lua. */
 final class Scripts {
     /** The prefix of a refused script. phpredis turns ERR into a result of false, which callers mistake for the script's result. */
     static final String REFUSED = "NOPERM ";
 
-    private static final int SCRIPT_BYTES_MAX = 4096;
-    private static final Pattern LAYOUT = Pattern.compile("--[^\\[\\n][^\\n]*|[\\s;]");
-    private static final String UNKNOWN = REFUSED
-            + "Tenure runs no Lua: it knows only the usual scripts that release or extend a lock. Use SET IFEQ, DELEX IFEQ, or WATCH and MULTI";
+    private static final String TURNED_OFF = REFUSED
+            + "Lua scripts are turned off on this node (redis.scripts). Only the usual scripts that release or extend a lock work";
 
-    /** What a script does if its key has the value of the first argument. */
-    enum Script {
-        DELETE(1),
-        EXPIRE_IN_SECONDS(2),
-        EXPIRE_IN_MILLIS(2),
-        /** Only of a key that expires; the third argument is 0 if the time is added to what is left. */
-        EXTEND(3);
+    private Scripts() {}
 
-        private final int arguments;
-
-        Script(int arguments) {
-            this.arguments = arguments;
-        }
-    }
-
-    private final Map<String, Script> byPlainDigest = new HashMap<>();
-
-    Scripts() {
-        // Those of Lock in redis-py.
-        byPlainDigest.put("3ad9a162dace07271ecd3d4fb06ce2c770f0a4f0", Script.DELETE);
-        byPlainDigest.put("568f251ae144c32659f1faa8c727866b755df9e0", Script.EXTEND);
-        byPlainDigest.put("7bac02815679914e98a2d3abfc299e10f958a8cd", Script.EXPIRE_IN_MILLIS);
-        knowIfMine("'del', KEYS[1]", Script.DELETE);
-        knowIfMine("'expire', KEYS[1], ARGV[2]", Script.EXPIRE_IN_SECONDS);
-        knowIfMine("'pexpire', KEYS[1], ARGV[2]", Script.EXPIRE_IN_MILLIS);
-    }
-
-    private void knowIfMine(String call, Script script) {
-        String ifMine = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call(" + call + ")";
-        byPlainDigest.put(plainDigest(ifMine + " else return 0 end"), script);
-        byPlainDigest.put(plainDigest(ifMine + " end return 0"), script);
-    }
-
-    private static String plainDigest(String text) {
-        String plain = LAYOUT.matcher(text).replaceAll("").replace('"', '\'').toLowerCase(Locale.ROOT);
-        return Sha1.of(plain.getBytes(StandardCharsets.UTF_8));
-    }
-
-    List<Command> all() {
+    static List<Command> all() {
         return List.of(
-                new Command(
-                        "eval",
-                        -3,
-                        Kind.WRITE,
-                        Keys.OF_SCRIPT,
-                        Rights.WRITE_KEYS,
-                        (session, request) -> plan(session, find(session, load(session, request.array(1))), request)),
-                new Command(
-                        "evalsha",
-                        -3,
-                        Kind.WRITE,
-                        Keys.OF_SCRIPT,
-                        Rights.WRITE_KEYS,
-                        (session, request) -> plan(session, find(session, request.word(1)), request)),
-                Command.local("script", -2, Rights.IDENTITY, this::script));
+                evaluating("eval", Kind.WRITE, Scripts::load),
+                evaluating("eval_ro", Kind.READ, Scripts::load),
+                evaluating("evalsha", Kind.WRITE, Scripts::find),
+                evaluating("evalsha_ro", Kind.READ, Scripts::find),
+                new Command("script", -2, Kind.LOCAL, Keys.NONE, Rights.IDENTITY, Scripts::script));
     }
 
-    private static Script find(Session session, String digest) {
+    private record Loaded(String digest, Script script) {}
+
+    /** As in Redis, a script needs the rights on the keys that it declares. Each command that it calls is checked, too. */
+    private static Command evaluating(String name, Kind kind, BiFunction<Session, ByteString, Loaded> lookUp) {
+        return new Command(
+                name,
+                -3,
+                kind,
+                Keys.OF_SCRIPT,
+                kind == Kind.READ ? Rights.READ_KEYS : Rights.WRITE_KEYS,
+                (session, request) -> {
+                    int keys = keyCount(request);
+                    Loaded loaded = lookUp.apply(session, request.bytes(1));
+                    LockScript lock = loaded.script.lock();
+                    if (lock != null && kind == Kind.WRITE && keys == 1 && request.count() >= 4 + lock.arguments()) {
+                        return planLock(session, lock, request);
+                    }
+                    List<ByteString> words = request.from(3);
+                    return inLua(
+                            session,
+                            loaded,
+                            ScriptCall.newBuilder()
+                                    .addAllKeys(words.subList(0, keys))
+                                    .addAllArguments(words.subList(keys, words.size()))
+                                    .setReadOnly(kind == Kind.READ || loaded.script.isReadOnly()));
+                });
+    }
+
+    private static int keyCount(Request request) {
+        long keys = request.integer(2);
+        if (keys < 0) {
+            throw new CommandException("ERR Number of keys can't be negative");
+        }
+        if (keys > request.count() - 3) {
+            throw new CommandException("ERR Number of keys can't be greater than number of args");
+        }
+        return (int) keys;
+    }
+
+    private static Script cached(Session session, String digest) {
         return session.state.scripts.get(session.login().owner(), digest);
     }
 
-    /** Returns its digest. */
-    private String load(Session session, byte[] text) {
-        Script script = text.length > SCRIPT_BYTES_MAX
-                ? null
-                : byPlainDigest.get(plainDigest(new String(text, StandardCharsets.UTF_8)));
+    private static Loaded find(Session session, ByteString name) {
+        String digest = name.size() == Sha1.DIGITS ? name.toStringUtf8().toLowerCase(Locale.ROOT) : "";
+        Script script = cached(session, digest);
         if (script == null) {
-            throw new CommandException(UNKNOWN);
+            throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
-        String digest = Sha1.of(text);
-        session.state.scripts.put(session.login().owner(), digest, script);
-        return digest;
+        return new Loaded(digest, script);
     }
 
-    private Reply script(Session session, Request request) {
+    private static Loaded load(Session session, ByteString text) {
+        String tooLong = Limits.tooLong("script", text.size(), Script.BYTES_MAX);
+        if (tooLong != null) {
+            throw new CommandException(REFUSED + tooLong);
+        }
+        String digest = Sha1.of(text.toByteArray());
+        Script script = cached(session, digest);
+        if (script == null) {
+            script = Script.of(text);
+            // A caller who may not run it must not push the scripts of others out of the cache.
+            if (script.lock() != null
+                    || (session.port().scriptRunner() != null && session.login().may(Needs.of(Privilege.SCRIPTS)))) {
+                session.state.scripts.put(session.login().owner(), digest, script);
+            }
+        }
+        return new Loaded(digest, script);
+    }
+
+    private static Task inLua(Session session, Loaded loaded, ScriptCall.Builder call) {
+        if (session.port().scriptRunner() == null) {
+            throw new CommandException(TURNED_OFF);
+        }
+        call.setDatabase(session.state.database.number()).setKeyPrefix(session.state.database.prefix());
+        boolean onlyLoads = call.getCompileOnly();
+        return new ScriptJob(session, call.setText(loaded.script.text()).build(), reply -> {
+            if (reply instanceof Reply.Failure failure) {
+                if (onlyLoads || failure.text().startsWith(ScriptEngine.COMPILE_ERROR)) {
+                    session.state.scripts.remove(session.login().owner(), loaded.digest);
+                }
+                return reply;
+            }
+            return onlyLoads ? Reply.of(loaded.digest) : reply;
+        });
+    }
+
+    private static Task script(Session session, Request request) {
         return switch (request.word(1)) {
             case "load" -> {
                 Command.requireCount(request, 3, 3);
-                yield Reply.of(load(session, request.array(2)));
+                Loaded loaded = load(session, request.bytes(2));
+                yield loaded.script.lock() == null
+                        ? inLua(session, loaded, ScriptCall.newBuilder().setCompileOnly(true))
+                        : Plan.of(Reply.of(loaded.digest));
             }
             case "exists" -> {
                 Command.requireCount(request, 3, Integer.MAX_VALUE);
-                yield new Reply.Array(IntStream.range(2, request.count())
-                        .mapToObj(place -> Reply.of(find(session, request.word(place)) != null))
-                        .toList());
+                yield Plan.of(new Reply.Array(IntStream.range(2, request.count())
+                        .mapToObj(place -> Reply.of(cached(session, request.word(place)) != null))
+                        .toList()));
             }
             case "flush" -> {
                 if (!request.endsWithFlushMode(2)) {
                     throw new CommandException("ERR SCRIPT FLUSH takes only the option SYNC or ASYNC");
                 }
                 session.state.scripts.flush(session.login().owner());
-                yield Reply.OK;
+                yield Plan.of(Reply.OK);
+            }
+            case "kill" -> {
+                Command.requireCount(request, 2, 2);
+                yield Task.inTurn(() -> kill(session));
             }
             default -> throw Command.unknownSubcommand(request);
         };
     }
 
-    private static Plan plan(Session session, Script script, Request request) {
-        if (script == null) {
-            throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
-        }
-        if (request.integer(2) != 1 || request.count() < 4 + script.arguments) {
-            throw new CommandException(REFUSED + "this script takes 1 key and " + script.arguments + " arguments");
-        }
+    private static Reply kill(Session session) {
+        ScriptRunner runner = session.port().scriptRunner();
+        return runner != null && runner.kill(session.login().owner())
+                ? Reply.OK
+                : new Reply.Failure("NOTBUSY No scripts in execution right now.");
+    }
+
+    private static Plan planLock(Session session, LockScript script, Request request) {
         ByteString key = session.state.database.storedKey(request.bytes(3));
-        if (script == Script.DELETE) {
+        if (script == LockScript.DELETE) {
             return KeyCommands.deleteIfValue(key, request.bytes(4));
         }
-        long millis = (script == Script.EXPIRE_IN_SECONDS ? Expiration.EX : Expiration.PX).millisFromNow(request, 5);
+        long millis =
+                (script == LockScript.EXPIRE_IN_SECONDS ? Expiration.EX : Expiration.PX).millisFromNow(request, 5);
         KeyStep.Builder step = Steps.of(StepKind.EXPIRE, key)
                 .addConditions(Steps.when(key).setValue(request.bytes(4)))
                 .setMillisFromNow(millis);
-        if (script == Script.EXTEND) {
+        if (script == LockScript.EXTEND) {
             step.addConditions(Steps.when(key).setExpiresWithinMillis(Long.MAX_VALUE));
             if (request.word(6).equals("0")) {
                 step.setMillisLater(request.integer(5));

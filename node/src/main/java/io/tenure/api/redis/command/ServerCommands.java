@@ -12,6 +12,7 @@ import io.tenure.security.Needs;
 import io.tenure.security.Privilege;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,13 +134,10 @@ final class ServerCommands {
                 List.of(
                         "used_memory:" + memory.dataBytes(),
                         "maxmemory:" + memory.dataBytesMax(),
-                        "maxmemory_policy:noeviction"));
+                        "maxmemory_policy:noeviction",
+                        "number_of_cached_scripts:" + port.scripts().size()));
         sections.put("Persistence", List.of("loading:0", "aof_enabled:1"));
-        sections.put(
-                "Stats",
-                List.of(
-                        "total_connections_received:" + port.connectionsTaken,
-                        "total_commands_processed:" + port.commandsRead));
+        sections.put("Stats", statistics(port));
         sections.put("Replication", replication(port));
         sections.put("Cluster", List.of("cluster_enabled:" + (port.isCluster() ? 1 : 0)));
         sections.put(
@@ -149,6 +147,16 @@ final class ServerCommands {
                         : List.of("db0:keys=" + keys + ",expires="
                                 + node.expiringKeys().getAsLong() + ",avg_ttl=0"));
         return sections;
+    }
+
+    private static List<String> statistics(PortState port) {
+        List<String> lines = new ArrayList<>(List.of(
+                "total_connections_received:" + port.connectionsTaken,
+                "total_commands_processed:" + port.commandsRead));
+        if (port.scriptRunner() != null) {
+            lines.addAll(port.scriptRunner().statistics());
+        }
+        return lines;
     }
 
     private static List<String> replication(PortState port) {

@@ -1,5 +1,6 @@
 package io.tenure.api.redis.command;
 
+import io.tenure.api.redis.script.Sha1;
 import io.tenure.cluster.RedisAddresses;
 import io.tenure.protocol.HostPort;
 import java.nio.charset.StandardCharsets;

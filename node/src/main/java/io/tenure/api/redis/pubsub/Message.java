@@ -15,6 +15,14 @@ public final class Message {
         this.text = text;
     }
 
+    public ByteString channel() {
+        return channel;
+    }
+
+    public ByteString text() {
+        return text;
+    }
+
     /** How many subscriptions on this node have received it, once it is published. */
     public int receivers() {
         return receivers;

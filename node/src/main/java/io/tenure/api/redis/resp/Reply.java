@@ -67,8 +67,13 @@ public sealed interface Reply extends Encodable {
     record Status(String word) implements Reply {
         @Override
         public void writeStart(ByteBuf out, boolean resp3) {
-            out.writeByte('+').writeCharSequence(word, StandardCharsets.US_ASCII);
+            out.writeByte('+').writeCharSequence(word, StandardCharsets.UTF_8);
             endLine(out);
+        }
+
+        @Override
+        public long ownBytes() {
+            return (long) OVERHEAD_BYTES + word.length();
         }
     }
 
@@ -174,6 +179,32 @@ public sealed interface Reply extends Encodable {
         @Override
         public void writeStart(ByteBuf out, boolean resp3) {
             writeHead(out, resp3 ? '%' : '*', resp3 ? parts.size() / 2 : parts.size());
+        }
+    }
+
+    /** A set, which only scripts return. */
+    record Members(List<Reply> parts) implements Reply {
+        @Override
+        public void writeStart(ByteBuf out, boolean resp3) {
+            writeHead(out, resp3 ? '~' : '*', parts.size());
+        }
+    }
+
+    /** A boolean, a double or a big number, which only scripts return. {@code inResp2} must have no parts. */
+    record Typed(char type, String line, Reply inResp2) implements Reply {
+        @Override
+        public void writeStart(ByteBuf out, boolean resp3) {
+            if (resp3) {
+                out.writeByte(type).writeCharSequence(line, StandardCharsets.UTF_8);
+                endLine(out);
+            } else {
+                inResp2.writeStart(out, false);
+            }
+        }
+
+        @Override
+        public long ownBytes() {
+            return 2 * inResp2.ownBytes();
         }
     }
 

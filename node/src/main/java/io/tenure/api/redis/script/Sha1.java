@@ -1,4 +1,4 @@
-package io.tenure.api.redis.command;
+package io.tenure.api.redis.script;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -6,6 +6,8 @@ import java.util.HexFormat;
 
 /** Computes SHA-1 digests, which Redis uses as IDs of scripts and nodes. */
 public final class Sha1 {
+    public static final int DIGITS = 40;
+
     private Sha1() {}
 
     /** In 40 hexadecimal digits. */

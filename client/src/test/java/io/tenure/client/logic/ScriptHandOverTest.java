@@ -1,0 +1,78 @@
+package io.tenure.client.logic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptRequest;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A script has no request ID, so the logic sends it only to a node that runs scripts, and again only after a refusal. */
+final class ScriptHandOverTest {
+    private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
+
+    private <T extends Action> T only(Class<T> kind) {
+        return logic.takeActions().stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private int connect(boolean runsScripts) {
+        logic.script(0, ScriptRequest.getDefaultInstance(), 60_000_000_000L);
+        int connection = only(Action.Connect.class).connection();
+        logic.connected(
+                0,
+                connection,
+                HelloReply.newBuilder()
+                        .setValueBytesMax(1000)
+                        .setRunsScripts(runsScripts)
+                        .build());
+        return connection;
+    }
+
+    private Result.Failure failure() {
+        return ((Result.Failed) only(Action.Complete.class).result()).failure();
+    }
+
+    @Test
+    void aNodeThatDoesNotAnnounceScriptsIsSentNone() {
+        connect(false);
+        assertThat(failure()).isEqualTo(Result.Failure.INVALID);
+    }
+
+    @Test
+    void aLostScriptIsUnknownAndIsNotSentAgain() {
+        logic.disconnected(1, sent(connect(true)).connection(), "reset");
+        assertThat(failure()).isEqualTo(Result.Failure.UNKNOWN);
+    }
+
+    @Test
+    void aRefusedScriptIsSentAgain() {
+        Action.Send first = sent(connect(true));
+        logic.reply(
+                1,
+                first.connection(),
+                ClientReply.newBuilder()
+                        .setId(first.request().getId())
+                        .setOutcome(Outcome.BUSY)
+                        .build());
+        logic.tick(logic.wakeAt());
+        assertThat(sent(first.connection()).request().getId())
+                .isNotEqualTo(first.request().getId());
+    }
+
+    private Action.Send sent(int connection) {
+        return logic.takeActions().stream()
+                .filter(Action.Send.class::isInstance)
+                .map(Action.Send.class::cast)
+                .filter(send ->
+                        send.connection() == connection && send.request().hasScript())
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,29 @@
+package io.tenure.api.redis.script;
+
+import com.google.protobuf.ByteString;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The keys on which scripts of this node have just conflicted. The next scripts on such a key would conflict too, and would make those at
+ * the leader conflict. So they go to the leader at once. Confined to the network thread.
+ */
+final class ContendedKeys {
+    private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int KEYS_MAX = 256;
+
+    private final Map<ByteString, Long> untilNanos = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+
+    void add(ByteString key, long nowNanos) {
+        if (untilNanos.size() == KEYS_MAX) {
+            untilNanos.clear();
+        }
+        untilNanos.put(key, nowNanos + REMEMBERED_NANOS);
+    }
+
+    boolean containsAny(Collection<ByteString> keys, long nowNanos) {
+        return keys.stream().anyMatch(key -> untilNanos.getOrDefault(key, nowNanos) > nowNanos);
+    }
+}

@@ -1,0 +1,241 @@
+package io.tenure.api.redis.script;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.script.RoundKeys.ReadFailedException;
+import io.tenure.kv.txn.OptimisticTransaction;
+import io.tenure.kv.txn.TooLargeException;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptCall;
+import io.tenure.protocol.proto.ScriptMessage;
+import io.tenure.protocol.proto.ScriptPart;
+import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.ScriptResult;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Needs;
+import io.tenure.security.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Runs the submissions of one round against its private keys. Nothing takes effect before the round's commit. Script thread only. */
+final class RoundExecution {
+    /**
+     * What a submission has come to, provided that the commit succeeds.
+     *
+     * @param wasAborted whether one of its scripts was stopped, perhaps after a long time
+     */
+    record Draft(ScriptReply reply, boolean wasAborted) {
+        /** It keeps its results, because they say which messages may be lost. */
+        Draft asUnknown(String reason) {
+            return reply.getOutcome() == Outcome.DONE
+                    ? new Draft(
+                            reply.toBuilder()
+                                    .setOutcome(Outcome.UNKNOWN)
+                                    .setReason(reason)
+                                    .build(),
+                            wasAborted)
+                    : this;
+        }
+    }
+
+    /** The submission might fit a round of its own. */
+    private static final class RoundFullException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RoundFullException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** What one script may publish. Each message also counts for the memory of its objects. */
+    private static final int MESSAGES_BYTES_MAX = 4 << 20;
+
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
+
+    private final ScriptEngine engine;
+    private final Access access;
+    private final ScriptLimits limits;
+    private final RoundKeys keys;
+    private final OptimisticTransaction transaction;
+    private final List<Draft> drafts = new ArrayList<>();
+    private long replyBytes;
+    private boolean wasAborted;
+
+    RoundExecution(ScriptEngine engine, Access access, ScriptLimits limits, RoundKeys keys) {
+        this.engine = engine;
+        this.access = access;
+        this.limits = limits;
+        this.keys = keys;
+        transaction = keys.transaction();
+    }
+
+    /** Returns the drafts of the first submissions, and of at least one. The others did not fit, and have had no effect. */
+    List<Draft> run(List<Submission> submissions, Predicate<Submission> isLate) throws ReadFailedException {
+        for (Submission submission : submissions) {
+            wasAborted = false;
+            transaction.begin();
+            ScriptReply reply;
+            try {
+                reply = isLate.test(submission)
+                        ? Submission.failure(Outcome.BUSY, "the script has waited too long for other scripts")
+                        : run(submission);
+            } catch (RoundFullException e) {
+                transaction.rollBack(false);
+                break;
+            }
+            if (reply.getOutcome() == Outcome.DONE) {
+                transaction.keep();
+            } else {
+                transaction.rollBack(false);
+            }
+            drafts.add(new Draft(reply, wasAborted));
+            keys.onShared();
+            replyBytes += reply.getSerializedSize();
+            if (replyBytes > Limits.ANSWER_BYTES_MAX) {
+                break;
+            }
+        }
+        return drafts;
+    }
+
+    private ScriptReply run(Submission submission) throws ReadFailedException, RoundFullException {
+        ScriptReply refusal = refusal(submission);
+        if (refusal != null) {
+            return refusal;
+        }
+        ScriptReply.Builder reply = ScriptReply.newBuilder().setOutcome(Outcome.DONE);
+        try {
+            if (!keys.areUnchanged(submission.request.getWatchedList())) {
+                return reply.setAborted(true).build();
+            }
+            long bytes = 0;
+            for (ScriptPart part : submission.request.getPartsList()) {
+                ScriptResult result = part.hasScript()
+                        ? runScript(submission, part.getScript())
+                        : keys.apply(transactionOf(part.getStepsList()));
+                reply.addResults(result);
+                bytes += result.getSerializedSize() + Long.BYTES;
+                if (bytes > Limits.ANSWER_BYTES_MAX + Limits.KEY_BYTES_MAX) {
+                    throw new TooLargeException(Limits.ANSWER_TOO_LARGE);
+                }
+            }
+            return reply.build();
+        } catch (TooLargeException e) {
+            return Submission.failure(Outcome.INVALID, e.getMessage());
+        } catch (ScriptAbortedException e) {
+            requireOwnRound();
+            return Submission.failure(Outcome.INVALID, "the transaction " + e.getMessage() + "; split it");
+        }
+    }
+
+    private void requireOwnRound() throws RoundFullException {
+        if (!drafts.isEmpty()) {
+            throw new RoundFullException();
+        }
+    }
+
+    /** Checks the ordinary commands of a MULTI. The leader will see only their net effect. */
+    private ScriptReply refusal(Submission submission) {
+        TransactionRequest.Builder all =
+                TransactionRequest.newBuilder().addAllConditions(submission.request.getWatchedList());
+        submission.request.getPartsList().forEach(part -> all.addAllSteps(part.getStepsList()));
+        TransactionRequest commands = all.build();
+        String wrong = Transactions.wrongWith(commands, limits.keyBytesMax(), limits.valueBytesMax());
+        if (wrong != null) {
+            return Submission.failure(Outcome.INVALID, wrong);
+        }
+        Refusal refusal = access.check(submission.caller, "EXEC", Needs.of(commands));
+        return refusal == null ? null : Submission.failure(Outcome.DENIED, refusal.reason());
+    }
+
+    private static TransactionRequest transactionOf(List<KeyStep> steps) {
+        return TransactionRequest.newBuilder().addAllSteps(steps).build();
+    }
+
+    /** As in Redis, a script that ends with an error keeps its writes. One that is aborted does not. */
+    private ScriptResult runScript(Submission submission, ScriptCall script)
+            throws ReadFailedException, RoundFullException {
+        Calls calls = new Calls(submission.commands.open(submission.caller, script));
+        transaction.begin();
+        ByteString value = null;
+        ScriptAbortedException abort = null;
+        try {
+            value = engine.run(submission.caller.identity().toString(), script, calls);
+        } catch (ScriptAbortedException e) {
+            abort = e;
+        }
+        if (calls.readFailure != null) {
+            throw calls.readFailure;
+        }
+        abort = calls.excess == null ? abort : calls.excess;
+        if (abort == null) {
+            transaction.keep();
+            return ScriptResult.newBuilder()
+                    .setValue(value)
+                    .addAllMessages(calls.messages)
+                    .build();
+        }
+        transaction.rollBack(true);
+        if (calls.excess != null) {
+            requireOwnRound();
+        }
+        wasAborted = true;
+        return ScriptResult.newBuilder()
+                .setValue(ScriptValues.error("ERR the script " + abort.getMessage() + "; it had no effect"))
+                .build();
+    }
+
+    /** A script can catch any error. So after a call that it must not survive, all its calls fail and its result is ignored. */
+    private final class Calls implements ScriptEngine.Host {
+        private final ScriptCommands commands;
+        private final List<ScriptMessage> messages = new ArrayList<>();
+        private long messageBytes;
+        private ReadFailedException readFailure;
+        private ScriptAbortedException excess;
+
+        Calls(ScriptCommands commands) {
+            this.commands = commands;
+        }
+
+        @Override
+        public Reply call(Request request) {
+            try {
+                if (readFailure == null && excess == null) {
+                    return apply(commands.plan(request));
+                }
+            } catch (TooLargeException e) {
+                return new Reply.Failure("ERR " + e.getMessage());
+            } catch (ScriptAbortedException e) {
+                excess = e;
+            } catch (ReadFailedException e) {
+                readFailure = e;
+            }
+            return new Reply.Failure("ERR the script has been aborted");
+        }
+
+        private Reply apply(ScriptCommands.Planned planned)
+                throws TooLargeException, ScriptAbortedException, ReadFailedException {
+            for (ScriptMessage message : planned.messages()) {
+                messages.add(message);
+                messageBytes += MESSAGE_OVERHEAD_BYTES + message.getSerializedSize();
+            }
+            if (messageBytes > MESSAGES_BYTES_MAX) {
+                throw new ScriptAbortedException("publishes more than " + MESSAGES_BYTES_MAX + " bytes");
+            }
+            TransactionRequest command = transactionOf(planned.steps());
+            String wrong = Transactions.wrongWith(command, limits.keyBytesMax(), limits.valueBytesMax());
+            return wrong == null ? planned.reply().apply(keys.apply(command)) : new Reply.Failure("ERR " + wrong);
+        }
+
+        @Override
+        public long waitedNanos() {
+            return keys.waitedNanos();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.tenure.api.redis.script;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.protocol.proto.ScriptCall;
+
+/** The Lua interpreter. One thread runs scripts, one at a time, and blocks meanwhile. */
+public interface ScriptEngine {
+    /** The error of a script that does not compile begins with this. */
+    String COMPILE_ERROR = "ERR Error compiling script (new function): ";
+
+    /** Serves the commands of one script. */
+    interface Host {
+        /** Runs a command for {@code redis.call} or {@code redis.pcall}. */
+        Reply call(Request request);
+
+        /** How long the calls have waited for the cluster so far. That does not count against the script's time limit. */
+        long waitedNanos();
+    }
+
+    /**
+     * Runs a script, and returns its reply or error in the encoding of {@link ScriptValues}.
+     *
+     * @param owner scripts of different owners share no Lua state
+     * @throws ScriptAbortedException if the script did not run to its end, so its writes must be discarded
+     */
+    ByteString run(String owner, ScriptCall script, Host host) throws ScriptAbortedException;
+
+    /** The total time that the interpreter has taken to start. Any thread may call it. */
+    long startupNanos();
+
+    /** Aborts the running script if it is this owner's, and returns whether it was. Any thread may call it. */
+    boolean kill(String owner);
+}

@@ -1,0 +1,76 @@
+package io.tenure.api.redis.script;
+
+import com.google.protobuf.ByteString;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.security.Caller;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** A script, or a MULTI with scripts, from its arrival until its reply. Only the network thread changes it. */
+final class Submission {
+    /** As many keys as one commit can validate. */
+    static final int KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
+
+    final Caller caller;
+    final ScriptRequest request;
+    final ScriptCommands.Factory commands;
+    final Consumer<ScriptReply> onReply;
+
+    /** On the clock of {@link ScriptRunner}, which stands still while the interpreter starts. */
+    final long deadlineNanos;
+
+    /** The keys that it is expected to use. A tree, because a client can choose keys whose hash codes collide. */
+    final NavigableSet<ByteString> keys = newKeySet();
+
+    boolean mayBeHandedOver;
+
+    /** Whether it must not share a commit, because it may be the reason why a shared one has failed. */
+    boolean runsAlone;
+
+    Submission(
+            Caller caller,
+            ScriptRequest request,
+            ScriptCommands.Factory commands,
+            long deadlineNanos,
+            Consumer<ScriptReply> onReply) {
+        this.caller = caller;
+        this.request = request;
+        this.commands = commands;
+        this.deadlineNanos = deadlineNanos;
+        this.onReply = onReply;
+        expect(request.getExpectedKeysList());
+    }
+
+    static NavigableSet<ByteString> newKeySet() {
+        return new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+    }
+
+    void expect(List<ByteString> more) {
+        more.stream()
+                .limit(KEYS_MAX - keys.size())
+                .filter(key -> key.size() <= Limits.KEY_BYTES_MAX)
+                .forEach(keys::add);
+    }
+
+    static ScriptReply failure(Outcome outcome, String reason) {
+        return ScriptReply.newBuilder().setOutcome(outcome).setReason(reason).build();
+    }
+
+    /** The reply for a request that has failed. One that only reads has had no effect, whatever became of it. */
+    static ScriptReply failure(Result.Failed failed, boolean mayHaveWritten) {
+        if (failed.failure() == Result.Failure.UNKNOWN && mayHaveWritten) {
+            return failure(Outcome.UNKNOWN, failed.reason());
+        }
+        Outcome outcome = switch (failed.refusal()) {
+            case DENIED, DISK_FULL, BUSY, NOT_LEADER -> failed.refusal();
+            default -> failed.failure() == Result.Failure.INVALID ? Outcome.INVALID : Outcome.OUTCOME_UNSPECIFIED;
+        };
+        return failure(outcome, failed.reason());
+    }
+}

@@ -1,0 +1,231 @@
+package io.tenure.api.redis;
+
+import static io.tenure.api.redis.Dialogue.expect;
+import static io.tenure.api.redis.Dialogue.play;
+import static io.tenure.api.redis.Dialogue.playAtOnce;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.client.ReadMode;
+import io.tenure.client.ReadOptions;
+import io.tenure.server.ClusterWithPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lua scripts over sockets, at a cluster of three with real workers. */
+@Tag("slow")
+final class LuaScriptsTest {
+    private static final String LIMITER =
+            "redis.call('set', KEYS[1], 0, 'EX', 1000, 'NX') local n = redis.call('incrby', KEYS[1], 1) redis.call('pttl', KEYS[1]) return n";
+
+    private static final ReadOptions QUORUM = ReadOptions.of(ReadMode.QUORUM);
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterWithPorts cluster;
+
+    private RespClient client;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = new ClusterWithPorts(folder, 3, RedisRule.SETTINGS);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        client = new RespClient(cluster.redisPort(cluster.follower()));
+        play(client, "FLUSHALL | +OK");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        client.close();
+    }
+
+    @Test
+    void expressionsGiveTheResultsOfRedis() throws IOException {
+        List<String> expected = Files.readAllLines(Path.of("src/test/resources/redis/lua-results.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        List<String> actual = new ArrayList<>();
+        for (String line : expected) {
+            String script = line.substring(0, line.indexOf(" | "));
+            actual.add(script + " | " + client.call("EVAL", script, "0"));
+        }
+        assertThat(actual).isNotEmpty().containsExactlyElementsOf(expected);
+    }
+
+    @Test
+    void scriptsReadAndWriteKeys() throws IOException {
+        playAtOnce(client, """
+                SET a 1 EX 1000 | +OK
+                EVAL "redis.call('incr', KEYS[1]) redis.call('set', 'b', ARGV[1], 'px', 500000) return redis.call('mget', 'a', 'b', 'c')" 1 a x | ["2", "x", nil]
+                TTL a | :<900..1000>
+                TTL b | :<400..500>
+                EVAL "return {redis.call('ttl', 'a'), redis.call('persist', 'a'), redis.call('expire', 'b', 9000)}" 0 | [:<900..1000>, :1, :1]
+                TTL a | :-1
+                TTL b | :<8900..9000>
+                EVAL "redis.call('set', 'a', 'new') redis.call('del', 'a') redis.call('set', 'c', 1) error('late')" 0 | -ERR user_script:1: late <text>
+                MGET a c | [nil, "1"]
+                EVAL "redis.call('set', 'c', 2) for i = 1, 2 do redis.pcall('set', i, string.rep('x', 60000)) end" 0 | -ERR the script needs a transaction of more than <text>
+                EVAL_RO "return redis.call('get', 'c')" 0 | "1"
+                EVAL_RO "return redis.call('del', 'c')" 0 | -ERR Write commands are not allowed from read-only scripts<text>
+                EVAL "#!lua flags=no-writes\\nreturn redis.call('del', 'c')" 0 | -ERR Write commands are not allowed<text>
+                EVAL "return 1" 2 a | -ERR Number of keys can't be greater than number of args
+                SCRIPT LOAD "return 'loaded'" | "b534286061d4b9e4026607613b95c06c06015ae8"
+                EVALSHA_RO B534286061D4B9E4026607613B95C06C06015AE8 0 | "loaded"
+                SCRIPT LOAD "return (" | -ERR Error compiling script<text>
+                SCRIPT KILL | -NOTBUSY <text>
+                """);
+        for (String command : List.of(
+                "'scan', 0",
+                "'keys', '*'",
+                "'dbsize'",
+                "'flushdb'",
+                "'flushall'",
+                "'multi'",
+                "'eval', 'return 1', 0")) {
+            expect(
+                    client.call("EVAL", "return redis.call(" + command + ")", "0"),
+                    "-ERR This Redis command is not allowed from script<text>",
+                    command);
+        }
+    }
+
+    @Test
+    void scriptsUseTheSelectedDatabase() throws IOException {
+        play(client, """
+                SELECT 2 | +OK
+                SET a abc EX 1000 | +OK
+                EVAL "redis.call('rename', KEYS[1], 'b') redis.call('setrange', 'b', 1, 'X') return {KEYS[1], redis.call('get', 'b')}" 1 a | ["a", "aXc"]
+                MGET a b | [nil, "aXc"]
+                TTL b | :<900..1000>
+                EVAL "redis.call('select', 0) return redis.call('exists', 'b')" 0 | :0
+                EXISTS b | :1
+                """);
+    }
+
+    @Test
+    void aMultiWithScriptsIsOneTransactionThatOnlyWatchAborts() throws IOException {
+        String multi = """
+                MULTI | +OK
+                INCR n | +QUEUED
+                EVAL "return redis.call('incr', 'n')" 0 | +QUEUED
+                EVAL "error('alone')" 0 | +QUEUED
+                SET other 1 | +QUEUED
+                """;
+        play(client, "WATCH n | +OK\n" + multi + "EXEC | [:1, :2, -ERR user_script:1: alone <text>, +OK]");
+        assertThat(cluster.client().read("n", QUORUM).revision())
+                .isEqualTo(cluster.client().read("other", QUORUM).revision());
+        play(client, "WATCH n | +OK\nEXPIRE n 1000 | :1\n" + multi + "EXEC | nil\nGET n | \"2\"");
+    }
+
+    @Test
+    void onlyAScriptThatCommitsPublishes() throws IOException {
+        try (RespClient subscriber = new RespClient(cluster.redisPort(cluster.follower()))) {
+            subscriber.call("SUBSCRIBE", "news");
+            play(client, """
+                    EVAL "redis.call('publish', 'news', 'aborted') for i = 1, 2 do redis.call('set', i, string.rep('x', 60000)) end" 0 | -ERR the script needs<text>
+                    MULTI | +OK
+                    PUBLISH news first | +QUEUED
+                    EVAL "redis.call('publish', 'news', 'second') return redis.call('incr', 'n')" 0 | +QUEUED
+                    EXEC | [:1, :1]
+                    """);
+            assertThat(List.of(subscriber.read(), subscriber.read()))
+                    .containsExactly("[\"message\", \"news\", \"first\"]", "[\"message\", \"news\", \"second\"]");
+        }
+    }
+
+    @Test
+    void scriptsCannotLeaveTheSandbox() throws IOException {
+        for (String name : List.of(
+                "os",
+                "io",
+                "debug",
+                "package",
+                "java",
+                "require",
+                "dofile",
+                "loadfile",
+                "load",
+                "getfenv",
+                "newproxy",
+                "print")) {
+            assertThat(client.call("EVAL", "return loadstring('return " + name + "')()", "0"))
+                    .contains("nonexistent global variable '" + name + "'");
+        }
+        play(client, """
+                EVAL "\\x1bLuaQ" 0 | -ERR Error compiling script (new function): only Lua source text can be loaded
+                EVAL "return {type(string.dump), (select(2, loadstring('\\\\27LuaQ')))}" 0 | ["nil", "only Lua source text can be loaded"]
+                EVAL "rawset(_G, 'kept', 1)" 0 | -ERR user_script:1: Attempt to modify a readonly table<text>
+                EVAL "getmetatable('').__index = {}" 0 | -ERR user_script:1: Attempt to modify a readonly table<text>
+                EVAL "redis.call = 1" 0 | -ERR user_script:1: Attempt to modify a readonly table<text>
+                """);
+    }
+
+    @Test
+    void aScriptThatExceedsALimitHasNoEffectAndCausesNoElection() throws IOException {
+        long term = cluster.client().read("", QUORUM).term();
+        try (RespClient atLeader = new RespClient(cluster.redisPort(cluster.leader()))) {
+            play(atLeader, """
+                    EVAL "redis.call('set', 'a', 1) while true do pcall(redis.call, 'ping') end" 0 | -ERR the script ran for more than 1000 ms<text>
+                    EVAL "redis.call('set', 'a', 1) local s = 'x' while true do s = s .. s end" 0 | -ERR the script used more than 67108864 bytes of memory<text>
+                    EVAL "redis.call('set', 'a', 1) string.find(string.rep('a', 9999), string.rep('.*', 9) .. 'b')" 0 | -ERR the script ran for more than 1000 ms<text>
+                    EVAL "redis.call('set', 'a', 1) local t = {} t[1] = t t[2] = t return t" 0 | -ERR the script returned more than <text>
+                    EVAL "return redis.call('exists', 'a')" 0 | :0
+                    """);
+        }
+        assertThat(cluster.client().read("", QUORUM).term()).isEqualTo(term);
+    }
+
+    @Test
+    void scriptsOnOneHotKeyAtAllNodesCountExactly() throws Exception {
+        int clients = 12;
+        int calls = 20;
+        List<Callable<List<String>>> jobs = IntStream.range(0, clients)
+                .<Callable<List<String>>>mapToObj(number -> () -> {
+                    List<String> replies = new ArrayList<>();
+                    try (RespClient own = new RespClient(cluster.redisPort(number % 3))) {
+                        while (replies.size() < calls) {
+                            replies.add(own.call("EVAL", LIMITER, "1", "hot"));
+                        }
+                    }
+                    return replies;
+                })
+                .toList();
+        List<String> replies = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(clients);
+        try {
+            for (Future<List<String>> each : threads.invokeAll(jobs)) {
+                replies.addAll(each.get());
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(replies)
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, clients * calls)
+                        .mapToObj(sum -> ":" + sum)
+                        .toList());
+        play(client, "GET hot | \"" + clients * calls + '"');
+    }
+}

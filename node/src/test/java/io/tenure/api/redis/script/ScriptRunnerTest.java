@@ -1,0 +1,284 @@
+package io.tenure.api.redis.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.client.logic.Result;
+import io.tenure.protocol.proto.KeyCondition;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.KeyVersion;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptCall;
+import io.tenure.protocol.proto.ScriptPart;
+import io.tenure.protocol.proto.ScriptReply;
+import io.tenure.protocol.proto.ScriptRequest;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.StepReply;
+import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.security.Access;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.transport.Network;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The rules of rounds. The test plays the cluster, and a script is a list of words: a key to read, or "+" and a key to increment. */
+final class ScriptRunnerTest {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final KeyVersion STORED = KeyVersion.newBuilder()
+            .setValue(ByteString.copyFromUtf8("10"))
+            .setRevision(7)
+            .setDeadlineMillis(9000)
+            .build();
+    private static final Result UNKNOWN = new Result.Failed(Result.Failure.UNKNOWN, 0, 1, "lost", null);
+
+    /** A transaction, or else a script that is handed over. */
+    private record Sent(Caller caller, TransactionRequest transaction, CompletableFuture<Result> result) {}
+
+    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private final ExecutorService scriptThread = Executors.newSingleThreadExecutor();
+    private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
+    private final AtomicInteger runs = new AtomicInteger();
+    private final ScriptRunner runner = new ScriptRunner(
+            network,
+            new Cluster(),
+            Access.WITHOUT_USERS,
+            new ScriptLimits(100, 1000, TIMEOUT_MILLIS),
+            new Engine(),
+            scriptThread);
+    private volatile boolean leads = true;
+
+    @AfterEach
+    void stop() {
+        scriptThread.shutdownNow();
+        network.close();
+    }
+
+    @Test
+    void theCommitValidatesRevisionAndExpiryTime() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
+        serveRead();
+        Sent commit = next();
+        assertThat(commit.transaction.getConditionsList())
+                .containsExactly(
+                        KeyCondition.newBuilder().setKey(KEY).setRevision(7).build(),
+                        KeyCondition.newBuilder()
+                                .setKey(KEY)
+                                .setDeadlineMillis(9000)
+                                .build());
+        assertThat(commit.transaction.getForScript()).isTrue();
+        answer(commit, judged(false));
+        serveRead();
+        answer(next(), judged(true));
+        assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
+        assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void separateReadsAreValidatedAlthoughNothingIsWritten() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "k other");
+        serveRead();
+        serveRead();
+        Sent commit = next();
+        assertThat(commit.transaction.getConditionsCount()).isEqualTo(4);
+        answer(commit, UNKNOWN);
+        assertThat(outcomeOf(reply)).isEqualTo(Outcome.OUTCOME_UNSPECIFIED);
+    }
+
+    @Test
+    void waitingScriptsShareOneCommitAndGetNoReplyBeforeIt() throws Exception {
+        CompletableFuture<ScriptReply> first = submit(Identity.ROOT, "k");
+        List<CompletableFuture<ScriptReply>> waiting =
+                List.of(submit(Identity.ROOT, "+k"), submit(Identity.ROOT, "k"), submit(Identity.ROOT, "+k"));
+        serveRead();
+        assertThat(outcomeOf(first)).isEqualTo(Outcome.DONE);
+        serveRead();
+        Sent commit = next();
+        network.loop().submit(() -> {}).get();
+        assertThat(commit.transaction.getStepsList())
+                .map(step -> step.getValue().toStringUtf8())
+                .containsExactly("12");
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        answer(commit, judged(true));
+        assertThat(valueOf(waiting.get(2))).isEqualTo(Reply.of(12));
+    }
+
+    @Test
+    void scriptsOfDifferentIdentitiesShareNoCommit() throws Exception {
+        List<Identity> identities = List.of(Identity.ROOT, Identity.ROOT, Identity.PLAINTEXT);
+        List<CompletableFuture<ScriptReply>> replies =
+                identities.stream().map(identity -> submit(identity, "+k")).toList();
+        for (Identity identity : identities) {
+            serveRead();
+            Sent commit = next();
+            assertThat(commit.caller.identity()).isEqualTo(identity);
+            assertThat(commit.transaction.getSteps(0).getValue().toStringUtf8()).isEqualTo("11");
+            answer(commit, judged(true));
+        }
+        assertThat(valueOf(replies.get(2))).isEqualTo(Reply.of(11));
+    }
+
+    @Test
+    void aScriptNeverRunsAgainAfterAnUnknownCommit() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
+        serveRead();
+        answer(next(), UNKNOWN);
+        assertThat(outcomeOf(reply)).isEqualTo(Outcome.UNKNOWN);
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aScriptNeverRunsAgainAfterAnUnknownHandOver() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower();
+        answer(next(), UNKNOWN);
+        assertThat(outcomeOf(reply)).isEqualTo(Outcome.UNKNOWN);
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aScriptThatTheLeaderRefusesIsRetriedOnlyLocally() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower();
+        Sent handOver = next();
+        assertThat(handOver.transaction).isNull();
+        answer(handOver, new Result.Failed(Result.Failure.INVALID, 0, 1, "does not run scripts", null));
+        for (boolean holds : List.of(false, true)) {
+            serveRead();
+            answer(next(), judged(holds));
+        }
+        assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
+    }
+
+    private CompletableFuture<ScriptReply> conflictAtFollower() throws InterruptedException {
+        leads = false;
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
+        serveRead();
+        answer(next(), judged(false));
+        return reply;
+    }
+
+    private CompletableFuture<ScriptReply> submit(Identity identity, String script) {
+        ScriptRequest request = ScriptRequest.newBuilder()
+                .addExpectedKeys(KEY)
+                .setTimeoutMillis(TIMEOUT_MILLIS)
+                .addParts(ScriptPart.newBuilder()
+                        .setScript(ScriptCall.newBuilder().setText(ByteString.copyFromUtf8(script))))
+                .build();
+        CompletableFuture<ScriptReply> reply = new CompletableFuture<>();
+        network.loop()
+                .execute(() -> runner.run(
+                        new Caller(Caller.Port.REDIS, "test", identity),
+                        request,
+                        (caller, call) -> ScriptRunnerTest::plan,
+                        true,
+                        reply::complete));
+        return reply;
+    }
+
+    private static ScriptCommands.Planned plan(Request request) {
+        boolean adds = request.word(0).startsWith("+");
+        KeyStep step = KeyStep.newBuilder()
+                .setKind(adds ? StepKind.ADD : StepKind.GET)
+                .setKey(request.bytes(0).substring(adds ? 1 : 0))
+                .setAmount(1)
+                .build();
+        return new ScriptCommands.Planned(
+                List.of(step), List.of(), result -> Reply.of(result.getSteps(0).getNumber()));
+    }
+
+    private Sent next() throws InterruptedException {
+        return Objects.requireNonNull(sent.poll(20, TimeUnit.SECONDS), "nothing was sent");
+    }
+
+    private void serveRead() throws InterruptedException {
+        Sent read = next();
+        assertThat(read.transaction.getStepsList()).map(KeyStep::getKind).containsExactly(StepKind.GET);
+        answer(
+                read,
+                new Result.Judged(
+                        0,
+                        1,
+                        8,
+                        TransactionReply.newBuilder()
+                                .setHeld(true)
+                                .setTimeMillis(1000)
+                                .addSteps(StepReply.newBuilder().setPrevious(STORED))
+                                .build()));
+    }
+
+    private static Result judged(boolean holds) {
+        return new Result.Judged(
+                0, 1, 9, TransactionReply.newBuilder().setHeld(holds).build());
+    }
+
+    private void answer(Sent request, Result result) {
+        network.loop().execute(() -> request.result.complete(result));
+    }
+
+    private static Outcome outcomeOf(CompletableFuture<ScriptReply> reply) throws Exception {
+        return reply.get(20, TimeUnit.SECONDS).getOutcome();
+    }
+
+    private static Reply valueOf(CompletableFuture<ScriptReply> reply) throws Exception {
+        return ScriptValues.decode(reply.get(20, TimeUnit.SECONDS).getResults(0).getValue())
+                .orElseThrow();
+    }
+
+    private final class Cluster implements ScriptCluster {
+        @Override
+        public CompletableFuture<Result> transact(Caller caller, TransactionRequest transaction, int timeoutMillis) {
+            Sent request = new Sent(caller, transaction, new CompletableFuture<>());
+            sent.add(request);
+            return request.result;
+        }
+
+        @Override
+        public CompletableFuture<Result> handOver(Caller caller, ScriptRequest script, int timeoutMillis) {
+            return transact(caller, null, timeoutMillis);
+        }
+
+        @Override
+        public boolean leads() {
+            return leads;
+        }
+    }
+
+    private final class Engine implements ScriptEngine {
+        @Override
+        public ByteString run(String owner, ScriptCall script, Host host) {
+            runs.incrementAndGet();
+            Reply last = null;
+            for (String word : script.getText().toStringUtf8().split(" ", -1)) {
+                last = host.call(new Request(new byte[][] {word.getBytes(StandardCharsets.UTF_8)}));
+            }
+            return ByteString.copyFrom(ByteBuffer.allocate(9)
+                    .put(ScriptValues.INTEGER)
+                    .putLong(((Reply.Whole) last).number())
+                    .array());
+        }
+
+        @Override
+        public long startupNanos() {
+            return 0;
+        }
+
+        @Override
+        public boolean kill(String owner) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.tenure.server.lua;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.script.ScriptAbortedException;
+import io.tenure.api.redis.script.ScriptEngine;
+import io.tenure.api.redis.script.ScriptValues;
+import io.tenure.protocol.proto.ScriptCall;
+import io.tenure.server.ClusterWithPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The life cycle of the worker process. */
+@Tag("slow")
+final class LuaEngineTest {
+    private static final String ENDLESS = "redis.call('started') while true do end";
+
+    @TempDir
+    private Path folder;
+
+    private static LuaEngine engine(Path... directories) {
+        return new LuaEngine(
+                60_000, 8 << 20, Stream.of(directories).map(Path::toString).toList());
+    }
+
+    private static Reply run(LuaEngine engine, String script, Runnable onCall) throws ScriptAbortedException {
+        ScriptCall call =
+                ScriptCall.newBuilder().setText(ByteString.copyFromUtf8(script)).build();
+        return ScriptValues.decode(engine.run("owner", call, new ScriptEngine.Host() {
+                    @Override
+                    public Reply call(Request request) {
+                        onCall.run();
+                        return Reply.OK;
+                    }
+
+                    @Override
+                    public long waitedNanos() {
+                        return 0;
+                    }
+                }))
+                .orElseThrow();
+    }
+
+    @Test
+    void theWorkerUsesTheFirstWritableDirectoryAndIsReplacedAfterAKill() throws Exception {
+        try (LuaEngine engine = engine(folder.resolve("absent"), folder)) {
+            assertThatThrownBy(() -> run(
+                            engine,
+                            ENDLESS,
+                            () -> assertThat(List.of(engine.kill("other"), engine.kill("owner")))
+                                    .containsExactly(false, true)))
+                    .isInstanceOf(ScriptAbortedException.class)
+                    .hasMessageContaining("SCRIPT KILL");
+            assertThat(run(engine, "return 1", () -> {})).isEqualTo(Reply.of(1));
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void aBusyWorkerEndsWhenItsNodeIsKilled() throws Exception {
+        Process node = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        BusyNode.class.getName(),
+                        folder.toString())
+                .redirectErrorStream(true)
+                .start();
+        List<ProcessHandle> workers = List.of();
+        try {
+            assertThat(node.inputReader().lines().anyMatch("started"::equals)).isTrue();
+            workers = node.children().toList();
+            ProcessHandle worker = workers.get(0);
+            Duration before = cpuTime(worker);
+            ClusterWithPorts.await(
+                    "the script's loop", () -> cpuTime(worker).minus(before).toMillis() >= 100);
+            node.destroyForcibly();
+            // A process that has ended has no command, even if nothing has collected its exit code yet.
+            ClusterWithPorts.await(
+                    "the worker's end", () -> worker.info().command().isEmpty());
+        } finally {
+            node.destroyForcibly();
+            workers.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private static Duration cpuTime(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElseThrow();
+    }
+
+    /** Stands in for a node whose worker runs an endless script. */
+    static final class BusyNode {
+        private BusyNode() {}
+
+        public static void main(String[] args) throws ScriptAbortedException {
+            run(engine(Path.of(args[0])), ENDLESS, () -> System.out.println("started"));
+        }
+    }
+}
