@@ -16,6 +16,30 @@ namespace eval suite {
 
     # Tests that fail, some only now and then, each with a pattern of how, and the reason.
     variable known {
+        {SHUTDOWN NOSAVE can kill a timedout script anyway} {Expected 'PONG' to match 'BUSY*'}
+        {a long script blocks no other command, and Tenure stops it at its time limit}
+
+        {EVAL - SELECT inside Lua should not affect the caller} {ERR DB index is out of range}
+        {it selects database 9, which this cluster does not have}
+
+        {tests/unit/scripting.tcl, between its tests} {Tenure lacks SYNC}
+        {a test that reads the replication stream starts a server of its own}
+
+        {Binary code loading failed} {Expected '*attempt to call field 'dump'*}
+        {string.dump does not exist, so the script fails one call earlier}
+
+        {test RESP2/2 malformed big number protocol parsing} {Expected '123  123' to be equal to *}
+        {it needs the raw mode of a connection that was replaced after the previous test was left out}
+
+        {test RESP2/3 malformed big number protocol parsing} {Expected '123  123' to be equal to *}
+        {it needs the raw mode of a connection that was replaced after the previous test was left out}
+
+        {test RESP3/2 malformed big number protocol parsing} {Expected '123  123' to be equal to *}
+        {it needs the raw mode of a connection that was replaced after the previous test was left out}
+
+        {test RESP3/3 malformed big number protocol parsing} {Expected '123  123' to be equal to *}
+        {it needs the raw mode of a connection that was replaced after the previous test was left out}
+
         {Keyspace notifications: we receive keyevent notifications} {Expected '*__keyevent@*' to be equal to '*__keyspace@*'}
         {it turns the keyspace channels off with CONFIG SET; Tenure always sends on both kinds of channels}
 
