@@ -28,6 +28,14 @@ public final class Entry {
 
     private static final int CHANGE_BYTES_MIN = "DEL k ".length();
 
+    /**
+     * The changes of a line are counted if its length is between these. For a shorter or a longer line, assuming the most changes that fit
+     * adds little to its memory.
+     */
+    private static final int COUNTED_BYTES_MIN = 6000;
+
+    private static final int COUNTED_BYTES_MAX = 2 << 20;
+
     /** What a key takes in the store beyond what it takes in a line. */
     private static final long CHANGE_OVERHEAD_BYTES = 40;
 
@@ -36,6 +44,9 @@ public final class Entry {
 
     private final EntryBatch batch;
     private final int place;
+
+    /** 0 until they are counted. Threads that race compute the same number. */
+    private int countedChanges;
 
     /** Makes the entry at {@code place} of {@code batch}. */
     public Entry(EntryBatch batch, int place) {
@@ -101,9 +112,20 @@ public final class Entry {
 
     /** What it takes of memory, about; limits on memory count this, as many entries are shorter than what is kept of them. */
     public long memoryBytes() {
+        return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesMax() * CHANGE_OVERHEAD_BYTES : 0);
+    }
+
+    private int changesMax() {
         int length = length();
-        int changesMax = keyHash() == MANY_KEYS ? Math.min(KEYS_MAX, length / CHANGE_BYTES_MIN) : 0;
-        return OVERHEAD_BYTES + length + changesMax * CHANGE_OVERHEAD_BYTES;
+        if (length <= COUNTED_BYTES_MIN || length > COUNTED_BYTES_MAX) {
+            return Math.min(KEYS_MAX, length / CHANGE_BYTES_MIN);
+        }
+        int counted = countedChanges;
+        if (counted == 0) {
+            counted = batch.changeCount(place);
+            countedChanges = counted;
+        }
+        return counted;
     }
 
     @Override

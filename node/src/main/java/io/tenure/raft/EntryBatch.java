@@ -29,6 +29,9 @@ public interface EntryBatch {
     /** See {@link Entry#keyHashes}. */
     long[] keyHashes(int place);
 
+    /** How many keys an entry of {@link Entry#MANY_KEYS} changes. It reads the whole line, but does not check it. */
+    int changeCount(int place);
+
     /** {@link Entry#configuration}, of an entry of {@link Entry#MANY_KEYS}. */
     Configuration configuration(int place);
 

@@ -104,6 +104,25 @@ public final class TaggedLines implements EntryBatch {
     }
 
     @Override
+    public int changeCount(int place) {
+        if (isAdministrative(place)) {
+            return 0;
+        }
+        int count = 0;
+        int fieldsLeft = 0;
+        int last = lineOffset(place) + lineLength(place) - 1;
+        for (int at = lineOffset(place); at < last; at++) {
+            if (text[at] == ' ' && fieldsLeft-- == 0) {
+                // The next word is SET or EXPIRE with two fields, DEL or UNTIL with one, or the term.
+                byte letter = text[at + 1];
+                fieldsLeft = letter == 'S' || letter == 'E' ? 2 : 1;
+                count += fieldsLeft == 2 || letter == 'D' ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    @Override
     public Configuration configuration(int place) {
         Entry entry = new Entry(this, place);
         if (!Operation.MEMBERS.begins(entry)) {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.raft.Entry;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +56,18 @@ final class LongLinesTest {
                 parser.nextChange();
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1000, 10_000})
+    void theMemoryOfAnEntryCountsOnlyTheChangesThatItHas(int count) {
+        String[] kinds = {" SET SET DEL", " DEL EXPIRE", " EXPIRE DEL 5", " SET key " + "v".repeat(100) + " UNTIL 5"};
+        String changes =
+                IntStream.range(0, count).mapToObj(i -> kinds[i % kinds.length]).collect(Collectors.joining());
+        byte[] line = ("TXN" + changes + " 1\n").getBytes(StandardCharsets.UTF_8);
+        Entry entry = TaggedLines.one(1, Entry.MANY_KEYS, 1, 1, line, 0, line.length);
+
+        assertThat(entry.memoryBytes()).isEqualTo(128 + line.length + 40L * count);
     }
 
     @ParameterizedTest
