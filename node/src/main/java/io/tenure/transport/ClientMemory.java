@@ -43,6 +43,11 @@ public final class ClientMemory {
         return bytesMax;
     }
 
+    /** The bytes that were counted last. */
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
     /**
      * Counts bytes that are held for clients, but for no single connection. A negative number gives them back. The caller must bound them,
      * because closing connections does not free them.

@@ -15,6 +15,7 @@ import io.tenure.transport.client.ClientPortTarget;
 import io.tenure.transport.peer.HandshakeReplyTarget;
 import io.tenure.transport.peer.PeerMessagesTarget;
 import io.tenure.transport.peer.PeerPortTarget;
+import io.tenure.transport.peer.PublicationsTarget;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -52,7 +53,9 @@ public enum FuzzTarget {
     /** A Redis URL, and the replies of that server to {@code kv import}. */
     IMPORT_REDIS,
     /** The first line of a backup. */
-    BACKUP_HEADER;
+    BACKUP_HEADER,
+    /** The Redis publications of a peer, through its queue or in arbitrary frames. */
+    PUBLICATIONS;
 
     /** The name on command lines and of the corpus file. */
     public String label() {
@@ -64,6 +67,7 @@ public enum FuzzTarget {
         switch (this) {
             case PEER_PORT -> PeerPortTarget.run(input);
             case PEER_MESSAGES -> PeerMessagesTarget.run(input);
+            case PUBLICATIONS -> PublicationsTarget.run(input);
             case CLIENT_PORT -> ClientPortTarget.run(input);
             case HANDSHAKE_REPLY -> HandshakeReplyTarget.run(input);
             case LOG_LINE -> LogLineTarget.run(input);

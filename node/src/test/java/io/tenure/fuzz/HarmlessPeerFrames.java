@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Frames of a member that must leave a running node as it was: messages of earlier terms, pre-votes, and malformed frames. There are
+ * Frames of a member that must leave a running node as it was: messages of earlier terms, pre-votes, publications and malformed frames. There are
  * no false messages of the current term, because Raft trusts its members.
  */
 public final class HarmlessPeerFrames {
@@ -63,7 +63,7 @@ public final class HarmlessPeerFrames {
     }
 
     private PeerFrame next() {
-        return frames.next((int) term + 2);
+        return choices.onceIn(8) ? frames.publications() : frames.next((int) term + 2);
     }
 
     private byte[] spoil(PeerFrame good) {
@@ -80,6 +80,9 @@ public final class HarmlessPeerFrames {
         if (read.isMalformed() || read.isCut()) {
             return read.isMalformed();
         }
+        if (read.messages().get(0).hasPublications()) {
+            return false; // That depends on the frames before it.
+        }
         try {
             codec.decode(member, read.messages().get(0));
             return false;
@@ -89,6 +92,9 @@ public final class HarmlessPeerFrames {
     }
 
     private boolean isHarmless(PeerFrame frame) {
+        if (frame.hasPublications()) {
+            return frame.getPublications().getPartsList().stream().noneMatch(PeerFrames::hasLongChannel);
+        }
         try {
             return !(codec.decode(member, frame) instanceof Message message)
                     || message.term() < term

@@ -1,7 +1,11 @@
 package io.tenure.fuzz;
 
+import com.google.protobuf.ByteString;
 import io.tenure.cluster.RepairMessage;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.Publication;
+import io.tenure.protocol.proto.Publications;
 import io.tenure.raft.DiskRoom;
 import io.tenure.raft.Entry;
 import io.tenure.raft.EntryId;
@@ -54,6 +58,27 @@ public final class PeerFrames {
                     case 10 -> new Message.RequestVote(term, false, id(term), term > 0 ? release(term - 1) : null);
                     default -> voteReply(term);
                 });
+    }
+
+    /** A frame of Redis publications. Now and then a channel is too long, which is malformed. */
+    public PeerFrame publications() {
+        Publications.Builder frame =
+                Publications.newBuilder().setLost(choices.onceIn(8)).setAcknowledgedBytes(choices.below(256) << 12);
+        for (int left = choices.below(ENTRIES_MAX + 1); left > 0; left--) {
+            byte[] channel = choices.onceIn(32) ? new byte[Limits.KEY_BYTES_MAX + 1] : choices.bytes(8);
+            frame.addParts(Publication.newBuilder()
+                    .setChannel(ByteString.copyFrom(channel))
+                    .setMessage(ByteString.copyFrom(choices.bytes(40)))
+                    .setContinued(choices.flip())
+                    .setLost(choices.onceIn(8))
+                    .setUsersVersion(choices.below(4)));
+        }
+        return PeerFrame.newBuilder().setPublications(frame).build();
+    }
+
+    /** A node refuses such a part, unless it continues a message. */
+    public static boolean hasLongChannel(Publication part) {
+        return part.getChannel().size() > Limits.KEY_BYTES_MAX;
     }
 
     private Message append(long term) {

@@ -7,6 +7,7 @@ import io.tenure.cluster.PeerInbox;
 import io.tenure.fuzz.Choices;
 import io.tenure.fuzz.CoreUnderFuzz;
 import io.tenure.fuzz.FramedBytes;
+import io.tenure.fuzz.PeerFrames;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -14,6 +15,7 @@ import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.Publication;
 import io.tenure.raft.PeerMessage;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.Network;
@@ -92,9 +94,19 @@ public final class PeerPortTarget {
     private static boolean expect(byte[] said, List<PeerMessage> expected) {
         FramedBytes<PeerFrame> frames = new FramedBytes<>(said, PeerFrame.parser(), Limits.PEER_FRAME_BYTES_MAX);
         PeerCodec codec = new PeerCodec(CoreUnderFuzz.SELF);
+        boolean isWithinMessage = false;
         for (PeerFrame frame : frames.messages()) {
+            isWithinMessage &= !frame.getPublications().getLost();
+            for (Publication part : frame.getPublications().getPartsList()) {
+                if (!isWithinMessage && PeerFrames.hasLongChannel(part)) {
+                    return true;
+                }
+                isWithinMessage = part.getContinued();
+            }
             try {
-                expected.add(codec.decode(SENDER, frame));
+                if (!frame.hasPublications()) {
+                    expected.add(codec.decode(SENDER, frame));
+                }
             } catch (MalformedFrameException e) {
                 WatchedChannel.requireReadable(e.getMessage());
                 return true;
