@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.StepKind;
@@ -60,6 +61,10 @@ final class Transactions {
         body.objects("steps").forEach(step -> transaction.addSteps(step(step)));
         if (transaction.getConditionsCount() + transaction.getStepsCount() == 0) {
             throw body.wrong("needs at least one element in conditions or steps");
+        }
+        // The other ports allow more, but JSON is parsed in one step on the thread that sends heartbeats.
+        if (Math.max(transaction.getConditionsCount(), transaction.getStepsCount()) > Limits.KEYS_A_REQUEST_MAX) {
+            throw body.wrong("may have up to " + Limits.KEYS_A_REQUEST_MAX + " conditions and as many steps");
         }
         return transaction.build();
     }

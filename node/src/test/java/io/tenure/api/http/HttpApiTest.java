@@ -145,6 +145,12 @@ final class HttpApiTest {
         ask(400, "POST /cluster/transfer", JSON_TYPE, "{'to':7}");
         ask(415, "POST /txn", "Content-Type: text/plain\r\n", "{}");
         ask(403, "GET /users");
+        String get = "{'op':'get','key':'a'}";
+        transact(200, "{'steps':[" + (get + ",").repeat(999) + get + "]}");
+        assertThat(transact(400, "{'steps':[" + (get + ",").repeat(1000) + get + "]}")
+                        .get("error")
+                        .asText())
+                .endsWith("up to 1000 conditions and as many steps");
         assertThat(transact(400, "{").get("error").asText()).endsWith("ends before its JSON is complete");
     }
 

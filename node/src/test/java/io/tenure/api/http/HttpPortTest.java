@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.api.redis.RespClient;
+import io.tenure.client.KeyRange;
 import io.tenure.client.WriteResult;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.server.ClusterWithPorts;
@@ -225,7 +226,23 @@ final class HttpPortTest {
                 HTTP.send(again, HttpResponse.BodyHandlers.ofLines()).body()) {
             assertThat(nextChanges(lines.iterator()).get(2))
                     .contains("\"deleted\":true")
-                    .doesNotContain("forged");
+                    .doesNotContain("forged", "expired");
+        }
+    }
+
+    @Test
+    void aWatchReportsThatAKeyHasExpired() throws Exception {
+        cluster.client().set("short-lived", "v");
+        String position = cluster.client().watch(KeyRange.all()).position().toString();
+        cluster.client().expire("short-lived", Duration.ofMillis(1));
+        HttpRequest watch =
+                request(0, "/watch?key=short-lived&after=" + position).build();
+        try (Stream<String> lines =
+                HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+            String data = nextChanges(lines.iterator()).get(2).substring("data: ".length());
+            assertThat(data).contains("\"deleted\":true,\"expired\":true");
+            OpenApi api = new OpenApi();
+            api.check(api.document.at("/components/schemas/WatchEvent"), JSON.readTree(data), "the event");
         }
     }
 
