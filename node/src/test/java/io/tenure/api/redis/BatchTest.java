@@ -2,6 +2,7 @@ package io.tenure.api.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenure.api.redis.command.Failures;
 import io.tenure.api.redis.command.Plan;
 import io.tenure.api.redis.command.Results;
@@ -11,11 +12,15 @@ import io.tenure.api.redis.resp.ProtocolException;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.Transport;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionReply;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.Network;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What commands are told when the answer to their request is lost, or there is none. */
@@ -66,6 +71,34 @@ final class BatchTest {
         assertThat(answers(forgotten(true), "MULTI", "SET a 1", "INCR n", "EXEC"))
                 .endsWith("*2\r\n+OK\r\n" + LOST);
         assertThat(answers(forgotten(true), "DEL a b")).containsExactly(LOST);
+    }
+
+    @Test
+    void aLeaderThatLacksACommandIsNamedAsTheCause() throws Exception {
+        Result refused = new Result.Failed(
+                Result.Failure.INVALID, 0, 1, "step 2: a step of kind 14 is not known", null, Outcome.INVALID);
+        assertThat(answers(refused, "RENAME a b").get(0)).startsWith("-ERR the leader's version lacks this command");
+    }
+
+    @Test
+    void publishIsRefusedWhileUndeliveredMessagesUseHalfOfTheMemory() {
+        EmbeddedChannel loop = new EmbeddedChannel();
+        Network network =
+                new Network(loop.eventLoop(), Transport.NIO, () -> 1, Runnable::run, new ClientMemory(4000, () -> 1));
+        Session session = new Session(Planning.port(network, false, 0), 1, "127.0.0.1:2");
+        Request publish = new Request(Stream.of("PUBLISH", "news", "v".repeat(1000))
+                .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new));
+        network.turns().runLater(() -> {}); // Deliveries wait behind this.
+        for (int i = 0; i < 2; i++) {
+            Plan plan = (Plan) Planning.plan(session, publish);
+            assertThat(session.port().node().broker().publish(plan.messages())).isNotDone();
+        }
+
+        Reply refusal = ((Plan) Planning.plan(session, publish)).reply(Results.NONE);
+        assertThat(Planning.written(refusal, false)).startsWith("-TRYAGAIN ");
+        loop.runScheduledPendingTasks();
+        assertThat(((Plan) Planning.plan(session, publish)).messages()).hasSize(1);
     }
 
     @Test

@@ -3,9 +3,16 @@ package io.tenure.api.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.tenure.api.SecuredPorts;
 import io.tenure.api.SecuredPorts.Need;
 import io.tenure.api.SecuredPorts.Visitor;
+import io.tenure.protocol.HostPort;
+import io.tenure.security.TestUsers;
+import io.tenure.server.SecuredCluster;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.tls.NodeKeys;
+import io.tenure.transport.tls.NodeTls;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +23,9 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -398,6 +408,53 @@ final class RedisRightsTest {
             secured.setWritePrefixes("listener", "other/");
             Dialogue.play(root, "exists news/a | :0\npublish news/a secret | :0");
             assertClosed(client);
+        }
+    }
+
+    @Test
+    void aNodeThatHasMissedARevocationDoesNotPublishForThatUser() throws Exception {
+        secured.addUser("publisher", "news/");
+        NodeTls tls = new NodeTls(
+                new NodeKeys.Source(secured.cluster().nodeFiles(), SecuredCluster.REALM, List.of("127.0.0.1")),
+                new NodeTls.Rules(false, true),
+                null);
+        ExecutorService handshakes = Executors.newCachedThreadPool();
+        handshakes.execute(tls::servePeerHandshakes);
+        handshakes.execute(tls::serveClientHandshakes);
+        HostPort leaderAddress = new HostPort("127.0.0.1", secured.cluster().clientPort(leader));
+        HostPort bind = new HostPort("127.0.0.1", FreePorts.find(1).get(0));
+        try (LaggingNode node = new LaggingNode(SecuredCluster.REALM, leader, leaderAddress, bind, Optional.of(tls));
+                RespClient subscriber = connect(Visitor.ROOT, bind.port())) {
+            node.follower.users = TestUsers.table(
+                    0,
+                    TestUsers.named("publisher")
+                            .addWritePrefixes(ByteString.copyFromUtf8("news/"))
+                            .build());
+            Dialogue.play(subscriber, "subscribe news/a | [\"subscribe\", \"news/a\", :1]");
+            try (RespClient publisher = new RespClient(secured.connectWithCertificate("publisher", bind.port()))) {
+                Dialogue.play(publisher, "publish news/a before | :1");
+                secured.setWritePrefixes("publisher", "other/");
+                Dialogue.play(publisher, """
+                        publish news/a after | -NOPERM <text>
+                        multi | +OK
+                        publish news/a after | +QUEUED
+                        exec | -NOPERM <text>""");
+            }
+            assertThat(subscriber.read()).isEqualTo("[\"message\", \"news/a\", \"before\"]");
+            Dialogue.play(subscriber, "unsubscribe | [\"unsubscribe\", \"news/a\", :0]");
+        } finally {
+            handshakes.shutdownNow();
+        }
+    }
+
+    @Test
+    void aCopyToAnUnknownDatabaseDiscardsTheTransactionOfAUser() throws IOException {
+        try (RespClient client = connect(Visitor.WRITER)) {
+            Dialogue.play(client, """
+                    multi | +OK
+                    copy app/k app/c db 9 | -ERR <text>
+                    del app/k | +QUEUED
+                    exec | -EXECABORT <text>""");
         }
     }
 

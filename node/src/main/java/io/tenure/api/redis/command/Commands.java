@@ -74,7 +74,12 @@ public final class Commands {
 
     private Command find(Session session, Request request) {
         Command command = byName.get(request.word(0));
-        CommandException refusal = refusal(session, request, command);
+        CommandException refusal;
+        try {
+            refusal = refusal(session, request, command);
+        } catch (CommandException e) {
+            refusal = e; // The rights of COPY depend on an argument that may be wrong.
+        }
         if (refusal != null) {
             session.multi().onRefused(command);
             if (request.word(0).equals("select") && !session.multi().isOpen()) {

@@ -76,6 +76,9 @@ final class PubSubCommands {
         if (channel.startsWith(Interest.RESERVED)) {
             throw new CommandException("ERR channels that start with __key are reserved for keyspace notifications");
         }
+        if (broker(session).isOverloaded()) {
+            throw new CommandException("TRYAGAIN too many published messages are waiting for delivery on this node");
+        }
         Message message = new Message(channel, request.bytes(2));
         List<KeyStep> steps =
                 session.caller().identity().kind() == Identity.Kind.USER ? List.of(rightsCheck(channel)) : List.of();

@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,6 +36,9 @@ public final class Broker implements PeerPublications.Listener {
 
     /** The publications of peers may wait with this share of the clients' memory budget. */
     private static final int BACKLOG_SHARE = 4;
+
+    /** Clients of this node may publish until this share waits. */
+    private static final int OVERLOAD_SHARE = 2;
 
     private static final int JOB_BYTES = 256;
 
@@ -64,7 +68,7 @@ public final class Broker implements PeerPublications.Listener {
     private final Notifications notifications;
     private final ChangeFeed feed;
     private final ArrayDeque<Job> jobs = new ArrayDeque<>();
-    private long jobBytes;
+    private final AtomicLong jobBytes = new AtomicLong();
     private boolean isWorking;
     private long lastSubscriberId;
 
@@ -102,8 +106,16 @@ public final class Broker implements PeerPublications.Listener {
         return node.appliedIndex().getAsLong();
     }
 
-    void onSubscribed(long appliedIndex) {
-        if (sendsNotifications() && subscriptions.wantsNotifications()) {
+    /**
+     * Whether PUBLISH must be refused for now. A message keeps its memory until it is delivered, even if its publisher disconnects. Any
+     * thread may call it.
+     */
+    public boolean isOverloaded() {
+        return jobBytes.get() > node.network().memory().bytesMax() / OVERLOAD_SHARE;
+    }
+
+    void startNotifications(long appliedIndex) {
+        if (sendsNotifications()) {
             feed.start(appliedIndex);
         }
     }
@@ -154,7 +166,7 @@ public final class Broker implements PeerPublications.Listener {
         if (isLossQueued || subscriptions.subscribers.isEmpty()) {
             return;
         }
-        if (jobBytes > node.network().memory().bytesMax() / BACKLOG_SHARE) {
+        if (jobBytes.get() > node.network().memory().bytesMax() / BACKLOG_SHARE) {
             onLoss("messages arrive faster than this node can deliver them");
         } else {
             submitLater(publication.getSerializedSize(), inOrder(List.of(publication), each -> deliveryOf(each)::step));
@@ -226,7 +238,7 @@ public final class Broker implements PeerPublications.Listener {
     }
 
     private void count(long bytes) {
-        jobBytes += bytes;
+        jobBytes.addAndGet(bytes);
         node.network().memory().addShared(bytes);
     }
 

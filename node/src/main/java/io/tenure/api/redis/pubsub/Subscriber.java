@@ -49,7 +49,9 @@ public final class Subscriber {
             Subscription added = broker.subscriptions().add(this, name, isPattern, appliedIndex);
             (isPattern ? patterns : channels).put(name, added);
             account(added, 1);
-            broker.onSubscribed(appliedIndex);
+            if (added.topic().interest.inNotifications()) {
+                broker.startNotifications(appliedIndex);
+            }
         }
         confirm(isPattern ? "psubscribe" : "subscribe", name);
     }

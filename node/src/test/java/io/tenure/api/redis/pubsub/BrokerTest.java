@@ -35,13 +35,10 @@ final class BrokerTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final List<Long> polledAfter = new ArrayList<>();
     private Consumer<ClientReply> replies;
-    private final Broker broker = new Broker(new Broker.Node(
-            new Network(loop.eventLoop(), Transport.NIO, clock, Runnable::run, new ClientMemory(BUDGET_BYTES, clock)),
-            Databases.ONLY_ZERO,
-            publication -> {},
-            () -> 5,
-            () -> 0,
-            this::connect));
+    private final Network network =
+            new Network(loop.eventLoop(), Transport.NIO, clock, Runnable::run, new ClientMemory(BUDGET_BYTES, clock));
+    private final Broker broker = new Broker(
+            new Broker.Node(network, Databases.ONLY_ZERO, publication -> {}, () -> 5, () -> 0, this::connect));
 
     private Link connect(Consumer<ClientReply> receiver) {
         replies = receiver;
@@ -144,6 +141,19 @@ final class BrokerTest {
 
         assertThat(client.messages).isEqualTo(3);
         assertThat(client.hasEnded).isTrue();
+    }
+
+    @Test
+    void aSubscriptionToAChannelDoesNotRestartTheNotifications() {
+        subscribe(EVENTS, false, 10);
+        replies.accept(ClientReply.newBuilder()
+                .setWatch(WatchReply.newBuilder().setCompacted(true))
+                .build());
+        // This comes after the gap, and before its subscriber is disconnected.
+        network.turns().runLater(() -> subscribe("news", false, 0));
+        runAll();
+
+        assertThat(polledAfter).containsExactly(10L);
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.tenure.api.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.forward.Forwarder;
+import io.tenure.api.redis.command.PortState;
+import io.tenure.api.redis.command.RedisLimits;
+import io.tenure.api.redis.command.RedisNode;
+import io.tenure.api.redis.keys.Databases;
+import io.tenure.api.redis.script.LoadedScripts;
+import io.tenure.cluster.ClusterView;
+import io.tenure.cluster.RedisAddresses;
+import io.tenure.gateway.GatewayFixture;
+import io.tenure.gateway.GatewayLimits;
+import io.tenure.kv.store.StateMachine;
+import io.tenure.protocol.HostPort;
+import io.tenure.transport.ClientMemory;
+import io.tenure.transport.NettyStageRunner;
+import io.tenure.transport.Network;
+import io.tenure.transport.client.ClientServerLimits;
+import io.tenure.transport.tls.NodeTls;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The Redis port of a follower that never applies another entry. It forwards requests to a real leader. */
+final class LaggingNode implements AutoCloseable {
+    static final int PATIENCE_MILLIS = 60_000;
+    private static final int VALUE_BYTES_MAX = 1 << 20;
+
+    final GatewayFixture follower = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 64, 64, 1000));
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    private final Network network;
+    private final NettyStageRunner runner;
+    private final RedisPort port;
+
+    /** Opens its Redis port at {@code bind}. With {@code tls}, it is a secured node. */
+    LaggingNode(String clusterId, int leader, HostPort leaderAddress, HostPort bind, Optional<NodeTls> tls)
+            throws IOException {
+        network = Network.open(
+                        Thread::new, System::nanoTime, Runnable::run, new ClientMemory(16 << 20, System::nanoTime))
+                .with(tls);
+        runner = network.newRunner(failures::add);
+        follower.follow(0, 0);
+        ClusterView cluster = new ClusterView(clusterId, leader + 1, new TreeMap<>(Map.of(leader, leaderAddress)));
+        Forwarder forwarder = new Forwarder(network, cluster, follower.gateway, VALUE_BYTES_MAX, runner);
+        runner.start(forwarder);
+        RedisNode node = new RedisNode(
+                network,
+                cluster,
+                follower.gateway,
+                follower.gateway.access(),
+                forwarder,
+                follower.status::get,
+                member -> RedisAddresses.NONE,
+                Databases.ONLY_ZERO,
+                new StateMachine(),
+                Planning.broker(network),
+                () -> 1,
+                () -> 0,
+                new LoadedScripts(),
+                null);
+        RedisLimits limits = new RedisLimits(ClientServerLimits.of(10_000, VALUE_BYTES_MAX), PATIENCE_MILLIS, 1000);
+        port = new RedisPort(new PortState(node, limits, false, bind));
+        port.open(bind);
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        runner.stop().join();
+        network.close();
+        assertThat(failures).isEmpty();
+    }
+}
