@@ -21,7 +21,7 @@ final class ReadCommands {
     @Command(
             name = "mget",
             description = {
-                "Print the values of up to 1000 keys, read atomically.",
+                "Print the values of up to 10000 keys, read atomically.",
                 "Each value is one line, which is empty for an absent key. A value that contains control characters is"
                         + " escaped as in scan."
             },

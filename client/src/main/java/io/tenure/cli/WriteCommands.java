@@ -25,7 +25,7 @@ final class WriteCommands {
 
     @Command(
             name = "mset",
-            description = "Set up to 1000 keys atomically.",
+            description = "Set up to 10000 keys atomically.",
             footerHeading = Subcommand.EXAMPLES,
             footer = "  kv mset host db1 port 5432")
     static final class SetMany extends Atomic {

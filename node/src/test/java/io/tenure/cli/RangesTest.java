@@ -318,6 +318,19 @@ final class RangesTest {
                 .isEqualTo("0 PROGRESS\t" + listed.get(2).get("place").asText() + "\n");
     }
 
+    @Test
+    void aDeletionInJsonSaysWhetherTheKeyHasExpired() throws IOException {
+        start("");
+        client.setAll(Map.of("deleted", "v", "expiring", "v"));
+        String start = client.watch(KeyRange.all()).position().toString();
+        client.delete("deleted");
+        client.expire("expiring", Duration.ofMillis(1));
+
+        assertThat(jsonLines("watch", "--start", "d", "--from", start, "--changes", "2"))
+                .map(line -> line.get("type").asText() + " " + line.get("key").asText() + " " + line.get("expired"))
+                .containsExactly("DELETE deleted null", "DELETE expiring true");
+    }
+
     private List<JsonNode> jsonLines(String... words) {
         String printed =
                 kv(Stream.concat(Stream.of("-o", "json"), Stream.of(words)).toArray(String[]::new));

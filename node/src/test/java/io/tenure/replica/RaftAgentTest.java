@@ -208,6 +208,23 @@ final class RaftAgentTest {
         assertThat(lines).containsExactly("TXN DEL k1000", "TXN DEL k1250", "TXN DEL k1000");
     }
 
+    @Test
+    void aFormatUpgradeThatALeadershipTransferHasDroppedIsRetriedInTheSameTerm() {
+        lead();
+        Raft raft = agent.raft();
+        FormatUpgrade upgrade = new FormatUpgrade(0, raft, store, new SessionTable(16, 16), rules().formats());
+        Consumer<Input> step = input -> raft.step(clock.get(), input);
+        long lastIndex = raft.log().lastIndex();
+
+        step.accept(new Input.Transfer(Input.NO_TICKET, 1, Long.MAX_VALUE));
+        upgrade.begin(step);
+        assertThat(raft.log().lastIndex()).as("during the transfer").isEqualTo(lastIndex);
+
+        step.accept(new Input.LinkLost(1)); // This abandons the transfer.
+        upgrade.begin(step);
+        assertThat(Format.upgradeOf(raft.log().entry(raft.log().lastIndex()))).isEqualTo(Format.THIRD);
+    }
+
     /** The request may have arrived during the pause, and cluster time will count the pause. */
     @Test
     void aTtlStartsAfterAPauseWithinTheTurn() {
