@@ -104,6 +104,9 @@ public final class ClientGateway implements Stage {
     /** So many of {@link #answered} are flushed before more replies are taken, so that replies do not pile up in buffers. */
     private int flushesOwed;
 
+    /** The read whose response is being built, or null. Later replies wait for it. */
+    private LongRead longRead;
+
     /** Null unless this node runs scripts. */
     private ScriptHost scripts;
 
@@ -676,7 +679,8 @@ public final class ClientGateway implements Stage {
             resumePaused();
         }
         isNowKnown = false;
-        return watchesHaveMore || !answered.isEmpty() || !queues.responses().isEmpty() ? 1 : 0;
+        boolean hasReplies = longRead != null || !queues.responses().isEmpty();
+        return watchesHaveMore || hasReplies || !answered.isEmpty() ? 1 : 0;
     }
 
     private int takeReplies() {
@@ -684,11 +688,22 @@ public final class ClientGateway implements Stage {
         int count = 0;
         while (count < REPLIES_A_TURN_MAX
                 && !budget.isSpent()
-                && queues.responses().drain(onAnswer, 1) > 0) {
+                && (longRead == null ? queues.responses().drain(onAnswer, 1) > 0 : continueLongRead())) {
             count++;
         }
         flushesOwed = answered.size();
         return count;
+    }
+
+    /** Returns whether its response was sent. */
+    private boolean continueLongRead() {
+        LongRead read = longRead;
+        if (!read.proceed(budget)) {
+            return false;
+        }
+        longRead = null;
+        send(read.reply().ticket(), slot -> responses.longRead(tickets.requestId(slot), tickets.kind(slot), read));
+        return true;
     }
 
     private void flushAnswered() {
@@ -722,6 +737,8 @@ public final class ClientGateway implements Stage {
             send(admin.ticket(), slot -> responses.administered(tickets.requestId(slot), admin));
         } else if (answer instanceof Response.Invalid invalid) {
             send(invalid.ticket(), slot -> responses.invalid(tickets.requestId(slot), invalid.reason()));
+        } else if (answer instanceof Reply reply && LongRead.isLong(reply)) {
+            longRead = new LongRead(reply);
         } else {
             onReply((Reply) answer);
         }

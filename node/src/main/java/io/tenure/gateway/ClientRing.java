@@ -182,7 +182,7 @@ public final class ClientRing {
     /** Puts a transaction in, a read of many keys or a scan; false if there is no room. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
-                ? Transactions.keys(request.getTransaction()).size()
+                ? Transactions.keyCount(request.getTransaction())
                 : request.getGetMany().getKeysCount();
         long bytes = request.getSerializedSize() + keys * PARSED_KEY_BYTES;
         int at = parsedBytes.get() < ring.capacity() ? ring.tryClaim(PARSED, Long.BYTES) : -1;

@@ -187,6 +187,17 @@ final class Responses {
         return refused(requestId, new Told(Outcome.NOT_CURRENT, reason), reply.term(), reply.leader());
     }
 
+    ClientReply longRead(long requestId, Tickets.Kind kind, LongRead read) {
+        Reply reply = read.reply();
+        ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
+        return atIndex(answer, kind, reply).addAllVersions(read.versions()).build();
+    }
+
+    private static ClientReply.Builder atIndex(ClientReply.Builder answer, Tickets.Kind kind, Reply read) {
+        answer.setIndex(read.index());
+        return kind == Tickets.Kind.GET_SESSION ? answer.setAgeMillis(LocalRead.UNKNOWN_AGE) : answer;
+    }
+
     private ClientReply withFound(ClientReply.Builder reply, Tickets.Shape shape, List<byte[]> found) {
         if (shape != Tickets.Shape.MANY) {
             return withKeyValue(reply, shape, found.get(0));
@@ -255,9 +266,7 @@ final class Responses {
         }
         ClientReply.Builder answer = answer(requestId, Outcome.DONE, reply.term(), reply.leader());
         return switch (kind) {
-            case GET_SESSION ->
-                withFound(answer.setIndex(reply.index()).setAgeMillis(LocalRead.UNKNOWN_AGE), shape, reply.found());
-            case GET, GET_BOUNDED -> withFound(answer.setIndex(reply.index()), shape, reply.found());
+            case GET, GET_SESSION, GET_BOUNDED -> withFound(atIndex(answer, kind, reply), shape, reply.found());
             case WRITE -> answer.setIndex(reply.index()).build();
             case BACKUP, ADMIN -> throw new IllegalArgumentException(kind + " has its own kind of response");
             case TRANSFER -> withLeaderAddress(answer, reply.leader()).build();

@@ -31,13 +31,16 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Evaluates transactions, proposes their effects, and keeps each result until the Raft core allows the response. A
- * cluster's first transaction triggers the upgrade to format 2, and its first large one the upgrade to format 3. Confined to the Raft agent's thread.
+ * cluster's first transaction triggers the upgrade to format 2, and its first large one the upgrade to format 3.
+ * Confined to the Raft agent's thread.
  */
 final class ClientTransactions {
     /** The size limit for results that wait; beyond it, clients get BUSY. */
     private static final long WAITING_BYTES_MAX = 8 << 20;
 
     private static final long STEP_BYTES = 64;
+
+    private static final int KEYS_A_STEP = TurnBudget.STEP_BYTES / TurnBudget.ITEM_BYTES;
 
     private final Raft raft;
     private final StateMachine store;
@@ -62,6 +65,9 @@ final class ClientTransactions {
 
     /** A transaction that is partly evaluated; null if there is none. It comes to {@link #onNew} again before any other request. */
     private TransactionEvaluator unfinished;
+
+    /** The keys of an unfinished transaction that {@link #prepareKeys} has yet to handle, or null. */
+    private List<ByteString> unprepared;
 
     ClientTransactions(
             Raft raft,
@@ -88,7 +94,7 @@ final class ClientTransactions {
     void beginTurn() {
         if (raft.role() != Role.LEADER || raft.currentTerm() != pendingStateTerm) {
             pendingState = null;
-            unfinished = null;
+            dropUnfinished();
         } else if (pendingState != null) {
             pendingState.forgetApplied();
         }
@@ -111,6 +117,7 @@ final class ClientTransactions {
 
     /** The transaction that {@link #onNew} has left unfinished was answered in another way. */
     void dropUnfinished() {
+        unprepared = null;
         unfinished = null;
     }
 
@@ -146,15 +153,9 @@ final class ClientTransactions {
         if (unfinished != null) {
             return evaluate(ticket, request, unfinished);
         }
-        List<ByteString> keys = Transactions.keys(request);
-        budget.spend((long) TurnBudget.ITEM_BYTES * keys.size());
-        for (ByteString key : keys) {
-            proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
-        }
-        if (!pendingState().prepare(keys)) {
+        if (!prepareKeys(request)) {
             return false;
         }
-        expiry.deleteOverdue(keys, pendingState);
         if (waitingBytes > WAITING_BYTES_MAX || !pendingState().catchUp()) {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else if (store.switchIndex() == 0) {
@@ -166,6 +167,26 @@ final class ClientTransactions {
                     new TransactionEvaluator(request, pendingState, rules.valueBytesMax(), expiry.arrivalMillis()));
         }
         return true;
+    }
+
+    /** Brings the pending state of its keys up to date, and deletes those that have expired. Returns false if the budget ran out first. */
+    private boolean prepareKeys(TransactionRequest request) {
+        if (unprepared == null) {
+            unprepared = Transactions.keys(request);
+        }
+        do {
+            List<ByteString> keys = unprepared.subList(0, Math.min(unprepared.size(), KEYS_A_STEP));
+            budget.spend((long) TurnBudget.ITEM_BYTES * keys.size());
+            for (ByteString key : keys) {
+                proposals.proposeIfChanging(KeyHash.of(key.toByteArray()));
+            }
+            if (!pendingState().prepare(keys)) {
+                return false;
+            }
+            expiry.deleteOverdue(keys, pendingState);
+            unprepared = keys.size() == unprepared.size() ? null : unprepared.subList(keys.size(), unprepared.size());
+        } while (unprepared != null && !budget.isSpent());
+        return unprepared == null;
     }
 
     private boolean evaluate(long ticket, TransactionRequest request, TransactionEvaluator evaluator) {

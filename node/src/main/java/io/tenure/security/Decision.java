@@ -83,6 +83,11 @@ final class Decision implements Needs.Visitor {
     }
 
     @Override
+    public boolean allowsAllKeys() {
+        return hasAllKeys;
+    }
+
+    @Override
     public void reads(ByteString key) {
         if (isUnmet(hasAllKeys || (user != null && user.mayRead(key)))) {
             lack = who() + " may not read the key " + quote(key);

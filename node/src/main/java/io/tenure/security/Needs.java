@@ -25,6 +25,9 @@ public interface Needs {
         void writes(ByteString key);
 
         void writesRange(KeySpan range);
+
+        /** Whether every key is allowed, so that a request with thousands of them need not list them. */
+        boolean allowsAllKeys();
     }
 
     static Needs of(Privilege privilege) {
@@ -58,7 +61,9 @@ public interface Needs {
     static Needs toRead(Iterable<ByteString> keys) {
         return visitor -> {
             visitor.needs(Privilege.IDENTITY);
-            keys.forEach(visitor::reads);
+            if (!visitor.allowsAllKeys()) {
+                keys.forEach(visitor::reads);
+            }
         };
     }
 
@@ -66,6 +71,9 @@ public interface Needs {
     static Needs of(TransactionRequest transaction) {
         return visitor -> {
             visitor.needs(transaction.getForScript() ? Privilege.SCRIPTS : Privilege.IDENTITY);
+            if (visitor.allowsAllKeys()) {
+                return;
+            }
             transaction.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));
             for (KeyStep step : transaction.getStepsList()) {
                 step.getConditionsList().forEach(condition -> visitor.reads(condition.getKey()));

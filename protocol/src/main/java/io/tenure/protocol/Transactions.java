@@ -32,14 +32,24 @@ public final class Transactions {
             if (hasSource(step)) {
                 keys.add(step.getSource());
             }
-            for (KeyCondition condition : step.getConditionsList()) {
-                keys.add(condition.getKey());
+            for (int i = 0; i < step.getConditionsCount(); i++) {
+                keys.add(step.getConditions(i).getKey());
             }
         }
         for (KeyCondition condition : request.getConditionsList()) {
             keys.add(condition.getKey());
         }
         return keys;
+    }
+
+    /** The size of {@link #keys}, without the cost of listing them. */
+    public static int keyCount(TransactionRequest request) {
+        int count = request.getConditionsCount();
+        for (int i = 0; i < request.getStepsCount(); i++) {
+            KeyStep step = request.getSteps(i);
+            count += (hasSource(step) ? 2 : 1) + step.getConditionsCount();
+        }
+        return count;
     }
 
     /** What is wrong with its conditions and steps, in a sentence with the limit in it; null if nothing is. */

@@ -31,11 +31,17 @@ final class Batch {
     /** Commands without steps count, too. */
     private static final int PLANS_MAX = 4 * Limits.KEYS_A_REQUEST_MAX;
 
+    private static final int KEYS_A_STEP = 256;
+
     private static final Result NO_DATA = new Result.FoundMany(-1, 0, List.of());
 
     private final Session session;
     private final List<Plan> plans = new ArrayList<>(1);
     private final List<KeyStep> steps = new ArrayList<>(1);
+
+    /** The keys that a plain read has found, as the results of steps. */
+    private final List<StepReply> readResults = new ArrayList<>();
+
     private List<KeyCondition> conditions = List.of();
     private TransactionSize size = TransactionSize.NONE;
     private int plansWithData;
@@ -109,14 +115,31 @@ final class Batch {
         if (writes || !conditions.isEmpty()) {
             return forwarder.transact(transaction(), timeoutMillis);
         }
-        CompletableFuture<Result> read =
-                forwarder.read(steps.stream().map(KeyStep::getKey).toList(), timeoutMillis);
+        CompletableFuture<Result> read = read(forwarder, timeoutMillis);
         return !needsTime
                 ? read
                 : session.continueInTurn(read)
                         .thenCompose(result -> lacksTime(result)
                                 ? forwarder.transact(transaction(), timeoutMillis)
                                 : CompletableFuture.completedFuture(result));
+    }
+
+    private CompletableFuture<Result> read(Forwarder.Proxy forwarder, int timeoutMillis) {
+        CompletableFuture<Result> read =
+                forwarder.read(steps.stream().map(KeyStep::getKey).toList(), timeoutMillis);
+        return steps.size() <= Limits.KEYS_A_REQUEST_MAX
+                ? read
+                : session.continueInTurns(
+                        read, result -> !(result instanceof Result.FoundMany found) || convert(found, KEYS_A_STEP));
+    }
+
+    /** Adds up to so many keys to {@link #readResults}, and returns whether that has them all. */
+    private boolean convert(Result.FoundMany found, int keysMax) {
+        List<KeyVersion> versions = found.versions();
+        for (int left = keysMax; left > 0 && readResults.size() < versions.size(); left--) {
+            readResults.add(asStep(versions.get(readResults.size())));
+        }
+        return readResults.size() == versions.size();
     }
 
     private boolean isPlainSet() {
@@ -202,7 +225,8 @@ final class Batch {
 
     private Results results(Result result) {
         if (result instanceof Result.FoundMany found) {
-            return new Results(found.versions().stream().map(Batch::asStep).toList(), false, 0);
+            convert(found, Integer.MAX_VALUE);
+            return new Results(readResults, false, 0);
         }
         if (result instanceof Result.Judged evaluated) {
             TransactionReply reply = evaluated.reply();

@@ -144,10 +144,13 @@ public final class Applier implements Stage {
             readsDone = 0;
         }
         while (readsDone < batch.reads().size()) {
-            if (budget.isSpent()) {
+            Response result =
+                    budget.isSpent() ? null : queries.run(batch, batch.reads().get(readsDone));
+            if (result == null) {
                 return false;
             }
-            answer(queries.run(batch, batch.reads().get(readsDone++)));
+            readsDone++;
+            answer(result);
         }
         listener.applied(batch.firstIndex(), batch.entries(), batch.leader());
         current = null;

@@ -21,7 +21,7 @@ final class Queries {
     /** Of the results that wait for the network; and of those of one batch, as writes wait behind them. */
     private static final long RESULT_BYTES_MAX = 8 << 20;
 
-    /** What a key counts apart from its bytes: a small request can ask for a thousand. */
+    /** What a key counts apart from its bytes: a small request can ask for thousands. */
     private static final long KEY_BYTES = 256;
 
     private final StateMachine store;
@@ -37,6 +37,9 @@ final class Queries {
 
     private long markedCount;
 
+    /** The read that the last turn has left, or null. */
+    private Lookup unfinished;
+
     Queries(StateMachine store, Inbox<Response> replies, TurnBudget budget) {
         this.store = store;
         this.replies = replies;
@@ -47,14 +50,17 @@ final class Queries {
         batchBytes = 0;
     }
 
-    /** The caller puts the result into the replies before it runs the next read. */
+    /**
+     * The caller puts the result into the replies before it runs the next read. The result is null if the turn's budget ran out; the next
+     * turn must then run the same read again.
+     */
     Response run(ApplyBatch batch, ApplyBatch.Read read) {
         while (waitingBytes > 0 && replies.takenCount() >= markedCount) {
             waitingBytes -= markedBytes;
             markedBytes = waitingBytes;
             markedCount = replies.addedCount();
         }
-        if (Math.max(batchBytes, waitingBytes) > RESULT_BYTES_MAX) {
+        if (unfinished == null && Math.max(batchBytes, waitingBytes) > RESULT_BYTES_MAX) {
             return new Reply(read.ticket(), Outcome.BUSY, batch.term(), batch.leaderId(), 0, 0, null);
         }
         return read.query() instanceof Query.Scan scan
@@ -94,19 +100,44 @@ final class Queries {
     }
 
     private Response find(ApplyBatch batch, long ticket, List<byte[]> keys) {
-        List<byte[]> found = new ArrayList<>(keys.size());
-        long valueBytes = 0;
-        long keyBytes = 0;
-        for (int i = 0; i < keys.size() && valueBytes <= Limits.ANSWER_BYTES_MAX; i++) {
-            byte[] keyValue = store.find(keys.get(i));
-            found.add(keyValue);
-            valueBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
-            keyBytes += keys.get(i).length + Query.BESIDE_KEY_BYTES;
+        Lookup lookup = unfinished == null ? new Lookup(keys) : unfinished;
+        unfinished = lookup.proceed() ? null : lookup;
+        if (unfinished != null) {
+            return null;
         }
-        count(valueBytes + keyBytes);
-        budget.spend(keys.size() * KEY_BYTES);
-        return valueBytes > Limits.answerBytesMax(keys.size())
+        count(lookup.valueBytes + lookup.keyBytes);
+        return lookup.valueBytes > Limits.answerBytesMax(keys.size())
                 ? new Response.Invalid(ticket, Limits.ANSWER_TOO_LARGE)
-                : new Reply(ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, found);
+                : new Reply(
+                        ticket, Outcome.DONE, batch.term(), batch.leaderId(), store.appliedIndex(), 0, lookup.found);
+    }
+
+    /** A read of several keys. It may take several turns, between which the applier changes nothing. */
+    private final class Lookup {
+        private final List<byte[]> keys;
+        private final List<byte[]> found;
+        private long valueBytes;
+        private long keyBytes;
+
+        Lookup(List<byte[]> keys) {
+            this.keys = keys;
+            found = new ArrayList<>(keys.size());
+        }
+
+        /** Returns false if the budget ran out first. */
+        boolean proceed() {
+            while (found.size() < keys.size() && valueBytes <= Limits.ANSWER_BYTES_MAX) {
+                if (budget.isSpent()) {
+                    return false;
+                }
+                byte[] key = keys.get(found.size());
+                byte[] keyValue = store.find(key);
+                found.add(keyValue);
+                valueBytes += keyValue == null ? 0 : KeyValue.valueLength(keyValue);
+                keyBytes += key.length + Query.BESIDE_KEY_BYTES;
+                budget.spend(KEY_BYTES);
+            }
+            return true;
+        }
     }
 }

@@ -60,6 +60,9 @@ public final class ClientServer {
     /** One read can hold thousands of requests. Reading the clock after each would slow down the cheap ones. */
     private static final int REQUESTS_BETWEEN_CHECKS = 16;
 
+    /** The memory of a decoded key or step, apart from its bytes. */
+    private static final long DECODED_KEY_BYTES = 128;
+
     private final Network network;
     private final HandshakeValidator validator;
     private final ClientGateway gateway;
@@ -152,6 +155,10 @@ public final class ClientServer {
                 .build();
     }
 
+    private static int keysOf(ClientRequest request) {
+        return request.getTransaction().getStepsCount() + request.getGetMany().getKeysCount();
+    }
+
     /** One connection of a client. */
     private final class Inbound extends SimpleChannelInboundHandler<Object> implements ClientConnection {
         private final FrameDecoder decoder;
@@ -166,6 +173,9 @@ public final class ClientServer {
         private boolean waitsForTurn;
         private int requests;
         private ClientMemory.Account memory;
+
+        /** A request with so many keys that decoding it and checking it each get a turn of their own, or null. */
+        private ClientRequest decoded;
 
         Inbound(FrameDecoder decoder) {
             this.decoder = decoder;
@@ -238,16 +248,23 @@ public final class ClientServer {
         protected void channelRead0(ChannelHandlerContext ctx, Object request) {
             if (request instanceof SetFrame set) {
                 gateway.onRequest(client, set);
+            } else if (keysOf((ClientRequest) request) > Limits.KEYS_A_REQUEST_MAX) {
+                decoded = (ClientRequest) request;
+                yieldTurn();
             } else {
                 gateway.onRequest(client, (ClientRequest) request);
             }
-            if (++requests % REQUESTS_BETWEEN_CHECKS == 0
-                    && !waitsForTurn
-                    && network.turns().isSliceOver()) {
+            if (++requests % REQUESTS_BETWEEN_CHECKS == 0 && network.turns().isSliceOver()) {
+                yieldTurn();
+            }
+        }
+
+        private void yieldTurn() {
+            if (!waitsForTurn) {
                 waitsForTurn = true;
                 network.turns().runLater(turn);
-                readOrNot();
             }
+            readOrNot();
         }
 
         private void askForTurn() {
@@ -268,6 +285,12 @@ public final class ClientServer {
                 return;
             }
             try {
+                if (decoded != null) {
+                    ClientRequest request = decoded;
+                    decoded = null;
+                    gateway.onRequest(client, request);
+                    yieldTurn();
+                }
                 if (mayRead()) {
                     decoder.resume();
                 }
@@ -283,7 +306,8 @@ public final class ClientServer {
         }
 
         private void count() {
-            memory.hold(reads.bytes() + decoder.bufferBytes());
+            long decodedBytes = decoded == null ? 0 : decoded.getSerializedSize() + DECODED_KEY_BYTES * keysOf(decoded);
+            memory.hold(reads.bytes() + decoder.bufferBytes() + decodedBytes);
         }
 
         @Override

@@ -77,7 +77,7 @@ final class Loads {
     }
 
     static List<Load> all() {
-        return Stream.of(writes(), reads(), redis(), http())
+        return Stream.of(writes(), reads(), redis(), publications(), http())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -201,6 +201,34 @@ final class Loads {
                                 List.of(withManyKeys("MSET", "v".repeat(40))), key -> words("EXPIRE", key, "3600")))),
                 both("redis-keys-pattern", SOME, TextCaller.redis(List.of(words("KEYS", "*" + "a".repeat(10) + "b")))),
                 both("redis-client-list", MANY, TextCaller.redis(List.of(words("CLIENT", "LIST")))));
+    }
+
+    private static List<Load> publications() {
+        List<ByteString> patterns = new ArrayList<>(words("PSUBSCRIBE"));
+        IntStream.range(0, KEYS).forEach(i -> patterns.add(text("*" + "a".repeat(100) + i)));
+        return List.of(
+                withSubscribers(
+                        "redis-publish-crowd",
+                        MANY,
+                        words("SUBSCRIBE", "news"),
+                        words("PUBLISH", "news", "v".repeat(1000))),
+                withSubscribers(
+                        "redis-publish-large",
+                        SOME,
+                        words("SUBSCRIBE", "news"),
+                        List.of(text("PUBLISH"), text("news"), BINARY)),
+                withSubscribers("redis-publish-patterns", FEW, patterns, words("PUBLISH", "a".repeat(1000) + 1, "v")),
+                withSubscribers(
+                        "redis-notify-crowd", MANY, words("PSUBSCRIBE", "__keyspace@0__:*"), words("SET", "s", "v")));
+    }
+
+    /** One client repeats {@code command} at the leader. Half of the subscribers are connected to a follower. */
+    private static Load withSubscribers(
+            String name, int subscribers, List<ByteString> subscription, List<ByteString> command) {
+        List<Group> groups = new ArrayList<>(
+                both(name, subscribers, TextCaller.subscriber(subscription)).groups());
+        groups.add(new Group(1, false, TextCaller.redis(List.of(command))));
+        return new Load(name, groups);
     }
 
     private static List<ByteString> withManyKeys(String command, String... afterEachKey) {

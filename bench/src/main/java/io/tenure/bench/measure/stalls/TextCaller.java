@@ -1,6 +1,7 @@
 package io.tenure.bench.measure.stalls;
 
 import com.google.protobuf.ByteString;
+import io.tenure.cli.migration.Source;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -32,6 +33,21 @@ final class TextCaller implements Caller {
 
     /** Sends these commands, each a list of arguments, as one pipeline. */
     static Source redis(List<List<ByteString>> commands) {
+        ByteString request = encode(commands);
+        return (node, number) -> new TextCaller(node.redis(), request, commands.size());
+    }
+
+    /** Sends this SUBSCRIBE or PSUBSCRIBE once. Each call then reads one confirmation or message. */
+    static Source subscriber(List<ByteString> command) {
+        ByteString request = encode(List.of(command));
+        return (node, number) -> {
+            TextCaller caller = new TextCaller(node.redis(), ByteString.EMPTY, 1);
+            request.writeTo(caller.socket.getOutputStream());
+            return caller;
+        };
+    }
+
+    private static ByteString encode(List<List<ByteString>> commands) {
         ByteString.Output bytes = ByteString.newOutput();
         for (List<ByteString> command : commands) {
             append(bytes, ByteString.copyFromUtf8("*" + command.size() + "\r\n"));
@@ -43,8 +59,7 @@ final class TextCaller implements Caller {
                                 .concat(ByteString.copyFromUtf8("\r\n")));
             }
         }
-        ByteString request = bytes.toByteString();
-        return (node, number) -> new TextCaller(node.redis(), request, commands.size());
+        return bytes.toByteString();
     }
 
     private static void append(ByteString.Output target, ByteString bytes) {

@@ -117,6 +117,9 @@ record Command(String name, int arity, Kind kind, Keys keys, Rights rights, Hand
                 return;
             }
             visitor.needs(Privilege.IDENTITY); // A script may have no key.
+            if (visitor.allowsAllKeys()) {
+                return;
+            }
             int words = Math.min(request.count(), Commands.WORDS_MAX);
             int end = keys.last() < 0 ? words : Math.min(words, keys.last() + 1);
             if (keys.equals(Keys.OF_SCRIPT)) {

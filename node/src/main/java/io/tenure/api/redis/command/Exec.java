@@ -29,6 +29,7 @@ final class Exec implements Task.Unfinished {
 
     private final List<KeyStep> steps = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
+    private TransactionSize size = TransactionSize.NONE;
     private boolean mayChangeState;
     private boolean hasScript;
     private boolean needsTime;
@@ -69,9 +70,11 @@ final class Exec implements Task.Unfinished {
         }
         needsTime |= plan.needsTime();
         steps.addAll(plan.steps());
+        // This also makes each step remember its encoded size, which would take long to compute for all at once.
+        size = size.plus(TransactionSize.of(plan));
         messages.addAll(plan.messages());
         heldBytes += plan.heldBytes();
-        return steps.size() <= Limits.STEPS_MAX
+        return size.steps() <= Limits.STEPS_MAX
                 ? this
                 : Plan.of(new Reply.Failure("ERR a transaction of more than " + Limits.STEPS_MAX + " steps; split it"));
     }

@@ -11,6 +11,7 @@ import io.tenure.transport.ClientTurns;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** The state of one Redis connection: the client's settings, and what earlier commands left for later ones. */
 public final class Session {
@@ -135,10 +136,15 @@ public final class Session {
      * closes, the future never completes, which ends the job.
      */
     public CompletableFuture<Result> continueInTurn(CompletableFuture<Result> future) {
+        return continueInTurns(future, result -> true);
+    }
+
+    /** Like {@link #continueInTurn}, but first repeats a short step with the result until that returns true. */
+    public CompletableFuture<Result> continueInTurns(CompletableFuture<Result> future, Predicate<Result> step) {
         return future.thenCompose(result -> {
             long bytes = Results.heldBytes(result);
             holdForJob(bytes);
-            return repeatInTurns(() -> true).thenApply(done -> {
+            return repeatInTurns(() -> step.test(result)).thenApply(done -> {
                 holdForJob(-bytes);
                 return result;
             });
