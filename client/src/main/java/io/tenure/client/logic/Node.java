@@ -90,6 +90,9 @@ final class Node {
     int valueBytesMax;
     boolean runsScripts;
 
+    /** Whether this connection has been kept open during its present silence, for the sake of scripts. */
+    boolean isKeptForScripts;
+
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
     /** Those of them that wait for changes: that they are unanswered says nothing about the node. */
@@ -159,6 +162,7 @@ final class Node {
         suspectUntilNanos = Long.MIN_VALUE;
         connectedAfterNanos = now - connectingSinceNanos;
         lastHeardNanos = now;
+        isKeptForScripts = false;
         latencyNanos = 0;
         identify(hello.getNodeId());
         keyBytesMax = hello.getKeyBytesMax();
@@ -200,6 +204,16 @@ final class Node {
                 .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
     }
 
+    /** The last deadline of the scripts in flight, or {@link Long#MIN_VALUE} if there are none. */
+    long lastScriptDeadlineNanos() {
+        return attempts.values().stream()
+                .map(Attempt::operation)
+                .filter(operation -> operation.script != null)
+                .mapToLong(operation -> operation.deadlineNanos)
+                .max()
+                .orElse(Long.MIN_VALUE);
+    }
+
     /** When its silence is to be judged. */
     long dueAtNanos() {
         return Math.min(giveUpAtNanos, Math.min(muteAtNanos, doubtAtNanos));
@@ -235,6 +249,7 @@ final class Node {
     Attempt answered(long now, long requestId, long silenceNanosMax) {
         Attempt attempt = attempts.remove(requestId);
         lastHeardNanos = now;
+        isKeptForScripts = false;
         doubtAtNanos = NEVER;
         polls -= pollsIn(attempt);
         if (attempt != null && pollsIn(attempt) == 0) {

@@ -102,6 +102,12 @@ final class Silence {
             node.giveUpAtNanos = now + attemptTimeoutNanos;
             return;
         }
+        if (!node.isKeptForScripts && node.lastScriptDeadlineNanos() > now) {
+            // A script may take this long, and its outcome would be lost with the connection.
+            node.isKeptForScripts = true;
+            node.giveUpAtNanos = node.lastScriptDeadlineNanos();
+            return;
+        }
         int attempts = isConnecting ? node.connectingAttempts : ATTEMPTS_MAX;
         String reason = "no response within " + Outcomes.millis(attempts * attemptTimeoutNanos);
         if (node.isAskedItself()) {
@@ -150,7 +156,7 @@ final class Silence {
         for (Node each : search.nodes()) {
             boolean isMoving =
                     each.unanswered().stream().anyMatch(attempt -> attempt.operation().kind == OperationCase.TRANSFER);
-            if (each.isIdle(now) && !isMoving) {
+            if (each.isIdle(now) && !isMoving && each.lastScriptDeadlineNanos() <= now) {
                 delivery.renew(now, each, null);
             }
         }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** A script has no request ID, so the logic sends it only to a node that runs scripts, and again only after a refusal. */
 final class ScriptHandOverTest {
+    private static final long DEADLINE_NANOS = 60_000_000_000L;
+
     private final RequestLogic logic = new RequestLogic(1_000_000_000, List.of("a:1"), new SplittableRandom(1));
 
     private <T extends Action> T only(Class<T> kind) {
@@ -23,7 +25,7 @@ final class ScriptHandOverTest {
     }
 
     private int connect(boolean runsScripts) {
-        logic.script(0, ScriptRequest.getDefaultInstance(), 60_000_000_000L);
+        logic.script(0, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
         int connection = only(Action.Connect.class).connection();
         logic.connected(
                 0,
@@ -64,6 +66,35 @@ final class ScriptHandOverTest {
         logic.tick(logic.wakeAt());
         assertThat(sent(first.connection()).request().getId())
                 .isNotEqualTo(first.request().getId());
+    }
+
+    @Test
+    void aSlowScriptKeepsItsConnectionUntilItsDeadline() {
+        sent(connect(true));
+        assertThat(runUntilAScriptEnds()).isEqualTo(DEADLINE_NANOS);
+    }
+
+    @Test
+    void aSlowScriptAfterALongPauseKeepsItsConnection() {
+        Action.Send first = sent(connect(true));
+        logic.reply(
+                1,
+                first.connection(),
+                ClientReply.newBuilder().setId(first.request().getId()).setOutcome(Outcome.DONE).build());
+        only(Action.Complete.class);
+        logic.script(DEADLINE_NANOS / 2, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
+        sent(first.connection());
+        assertThat(runUntilAScriptEnds()).isEqualTo(DEADLINE_NANOS);
+    }
+
+    /** The node stays silent. Returns the time. */
+    private long runUntilAScriptEnds() {
+        long now;
+        do {
+            now = logic.wakeAt();
+            logic.tick(now);
+        } while (logic.takeActions().stream().noneMatch(Action.Complete.class::isInstance));
+        return now;
     }
 
     private Action.Send sent(int connection) {
