@@ -30,6 +30,9 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
 
     private static final String STOPPING = "was stopped with its node";
 
+    private static final String CANNOT_START = "could not run, because the Lua worker does not start. It needs Linux with glibc or macOS, "
+            + "and a temporary or data directory that is writable and not mounted with noexec. The node's log has the cause";
+
     private final int millisMax;
     private final int memoryBytesMax;
     private final List<String> directories;
@@ -137,7 +140,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             nextStartNanos = System.nanoTime() + START_PAUSE_NANOS;
         }
         throw new ScriptAbortedException(
-                isClosed ? STOPPING : "could not run, because the Lua worker does not start (see the node's log)");
+                isClosed ? STOPPING : CANNOT_START);
     }
 
     private boolean start(String directory) {

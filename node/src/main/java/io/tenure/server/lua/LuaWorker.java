@@ -4,16 +4,13 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 import party.iroiro.luajava.lua51.Lua51;
 
 /** The worker's main program. It runs one script after another, each in the Lua state of its owner, until its input ends. */
@@ -34,17 +31,14 @@ final class LuaWorker {
     /**
      * Runs the worker.
      *
-     * @param args a directory for the native library, the memory limit of a script in bytes, and the node's process ID
+     * @param args its {@link WorkerDirectory}, the memory limit of a script in bytes, and the node's process ID
      */
     public static void main(String[] args) {
         try {
-            loadNativeLibrary(Path.of(args[0]));
-        } catch (IOException | LinkageError e) {
-            System.err.println("the Lua worker cannot load its native library from " + args[0] + ": " + rootCause(e));
-            System.exit(1);
-        }
-        try {
-            new LuaWorker(new Watchdog(Long.parseLong(args[1]), Long.parseLong(args[2]))).serve();
+            LuaWorker worker = new LuaWorker(new Watchdog(Long.parseLong(args[1]), Long.parseLong(args[2])));
+            if (worker.loadNativeLibrary(new File(args[0]))) {
+                worker.serve();
+            }
         } catch (IOException | RuntimeException | Error e) {
             halt(e);
         }
@@ -65,21 +59,19 @@ final class LuaWorker {
         Runtime.getRuntime().halt(1);
     }
 
-    /** The library would unpack itself under a predictable name in a directory that other users can write. */
-    private static void loadNativeLibrary(Path parent) throws IOException {
-        Path directory = Files.createTempDirectory(parent, "tenure-lua-").toAbsolutePath();
-        System.setProperty("java.io.tmpdir", directory.toString());
-        System.setProperty("user.home", directory.toString());
+    /** Returns false once it has told the node why the library does not load. */
+    private boolean loadNativeLibrary(File directory) throws IOException {
         try {
             new Lua51().close();
+            return true;
+        } catch (LinkageError e) {
+            out.writeInt(WorkerProtocol.NO_LIBRARY);
+            out.writeUTF(rootCause(e).toString());
         } finally {
-            try (Stream<Path> files = Files.walk(directory)) {
-                files.sorted(Comparator.reverseOrder())
-                        .map(Path::toFile)
-                        .filter(file -> !file.delete())
-                        .forEach(file -> System.err.println("the Lua worker cannot delete " + file));
-            }
+            WorkerDirectory.delete(directory); // If that fails, the node tries again and reports it.
         }
+        out.flush();
+        return false;
     }
 
     private void serve() throws IOException {

@@ -13,6 +13,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ final class WorkerProcess {
             "-Xlog:disable",
             "--enable-native-access=ALL-UNNAMED");
 
+    private final Path directory;
     private final Process process;
     private final DataInputStream in;
     private final DataOutputStream out;
@@ -53,34 +56,56 @@ final class WorkerProcess {
     /** Why it was killed, or null. */
     private final AtomicReference<String> killedBecause = new AtomicReference<>();
 
-    /** Starts a worker that unpacks the native library below {@code directory}. {@link #awaitGreeting} comes next. */
-    WorkerProcess(String directory, int memoryBytesMax) throws IOException {
+    /** Starts a worker that unpacks the native library below {@code parent}. {@link #awaitGreeting} comes next. */
+    WorkerProcess(String parent, int memoryBytesMax) throws IOException {
+        directory = WorkerDirectory.createIn(parent);
+        try {
+            process = builder(directory, memoryBytesMax).start();
+        } catch (IOException e) {
+            deleteDirectory();
+            throw e;
+        }
+        in = new DataInputStream(
+                new BufferedInputStream(process.getInputStream(), WorkerProtocol.BUFFER_BYTES));
+        out = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), WorkerProtocol.BUFFER_BYTES));
+    }
+
+    private static ProcessBuilder builder(Path directory, int memoryBytesMax) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
         command.addAll(List.of(
+                "-Djava.io.tmpdir=" + directory,
+                "-Duser.home=" + directory,
                 LuaWorker.class.getName(),
-                directory,
+                directory.toString(),
                 Integer.toString(memoryBytesMax),
                 Long.toString(ProcessHandle.current().pid())));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        // The node's environment may contain secrets, JVM options, or a locale that would change how Lua formats
-        // numbers.
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        // The node's environment may contain secrets, JVM options, or a locale that changes how Lua prints numbers.
         Map<String, String> environment = builder.environment();
         environment.keySet().retainAll(Set.of("LD_LIBRARY_PATH", "SystemRoot"));
-        environment.put("CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("CLASSPATH", absoluteClassPath());
         Stream.of("LC_ALL", "LC_CTYPE", "LANG")
                 .map(System::getenv)
                 .filter(locale -> locale != null && !locale.isEmpty())
                 .findFirst()
                 .ifPresent(locale -> environment.put("LC_CTYPE", locale)); // The JVM decodes paths by it.
-        process = builder.start();
-        in = new DataInputStream(new BufferedInputStream(process.getInputStream(), WorkerProtocol.BUFFER_BYTES));
-        out = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), WorkerProtocol.BUFFER_BYTES));
+        return builder;
+    }
+
+    private static String absoluteClassPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(entry -> new File(entry).getAbsolutePath())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     void awaitGreeting() throws IOException {
-        if (in.readInt() != WorkerProtocol.GREETING) {
+        int greeting = in.readInt();
+        if (greeting == WorkerProtocol.NO_LIBRARY) {
+            throw new IOException("the library does not load: " + in.readUTF());
+        }
+        if (greeting != WorkerProtocol.GREETING) {
             throw new IOException("it is of another version; restart the node");
         }
     }
@@ -158,6 +183,14 @@ final class WorkerProcess {
 
     /** Ends the worker if it has not ended, closes its pipes, and returns its exit code. */
     int stop() {
-        return process.destroyForcibly().onExit().join().exitValue();
+        int exitCode = process.destroyForcibly().onExit().join().exitValue();
+        deleteDirectory();
+        return exitCode;
+    }
+
+    private void deleteDirectory() {
+        if (!WorkerDirectory.delete(directory.toFile())) {
+            LOGGER.warn("could not delete {}, the directory of a Lua worker that has ended", directory);
+        }
     }
 }

@@ -13,6 +13,9 @@ final class WorkerProtocol {
     /** The worker's first four bytes. Change it with the protocol, because node.jar may be replaced while its node runs. */
     static final int GREETING = 0x4c756101;
 
+    /** Sent in place of the greeting, with the reason why the native library does not load. */
+    static final int NO_LIBRARY = 0x4c756100;
+
     /** A list of words. The node responds with one value of {@code ScriptValues}. */
     static final byte CALL = 'C';
 

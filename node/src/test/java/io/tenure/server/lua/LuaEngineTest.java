@@ -11,9 +11,13 @@ import io.tenure.api.redis.script.ScriptEngine;
 import io.tenure.api.redis.script.ScriptValues;
 import io.tenure.protocol.proto.ScriptCall;
 import io.tenure.server.ClusterWithPorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,15 +71,7 @@ final class LuaEngineTest {
 
     @Test
     void aBusyWorkerEndsWhenItsNodeIsKilled() throws Exception {
-        Process node = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BusyNode.class.getName(),
-                        folder.toString())
-                .redirectErrorStream(true)
-                .start();
+        Process node = startBusyNode(System.getProperty("java.class.path"));
         List<ProcessHandle> workers = List.of();
         try {
             assertThat(node.inputReader().lines().anyMatch("started"::equals)).isTrue();
@@ -92,6 +88,34 @@ final class LuaEngineTest {
             node.destroyForcibly();
             workers.forEach(ProcessHandle::destroyForcibly);
         }
+    }
+
+    @Test
+    void aLibraryThatDoesNotLoadGivesAClearErrorAndLeavesNoFiles(@TempDir Path broken) throws Exception {
+        for (String name : List.of("liblua5164.so", "liblua51arm64.so", "liblua5164.dylib", "liblua51arm64.dylib")) {
+            Files.writeString(broken.resolve(name), "not a library");
+        }
+        Process node = startBusyNode(broken + File.pathSeparator + System.getProperty("java.class.path"));
+        try {
+            assertThat(node.inputReader().lines().takeWhile(line -> !line.equals("started")).collect(Collectors.joining("\n")))
+                    .contains("the library does not load", "UnsatisfiedLinkError", "It needs Linux with glibc or macOS");
+            assertThat(folder).isEmptyDirectory();
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    private Process startBusyNode(String classPath) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        classPath,
+                        BusyNode.class.getName(),
+                        folder.toString())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
     }
 
     private static Duration cpuTime(ProcessHandle process) {
