@@ -2,9 +2,11 @@ package io.tenure.bench.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.api.redis.RespClient;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.readme.Shell;
 import io.tenure.protocol.TenureVersion;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -120,6 +122,43 @@ final class ArchiveIT {
                 """;
         String version = "tenure " + TenureVersion.current() + "\n";
         assertThat(run(script)).isEqualTo(new Shell(0, version + "2\n" + version));
+    }
+
+    @Test
+    void aNodeRunsLuaScriptsAndItsIdleWorkerEndsWithIt() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        Files.writeString(scratch.resolve("node.yaml"), """
+                nodeId: 0
+                clusterId: lua
+                dataDir: data
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                redis: {port: %d, timeoutMillis: 20000}
+                """.formatted(ports.get(0), ports.get(1), ports.get(2)));
+        ProcessBuilder builder = new ProcessBuilder(shared.resolve("bin/tenure").toString(), "--conf", "node.yaml")
+                .directory(scratch.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(scratch.resolve("node.out").toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("TENURE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        Process node = builder.start();
+        try (RespClient client =
+                Await.await(PATIENCE, () -> connectIfOpen(ports.get(2)), () -> read(scratch.resolve("node.out")))) {
+            assertThat(client.call("EVAL", "return cjson.encode({redis.call('incr', KEYS[1])})", "1", "n"))
+                    .isEqualTo("\"[1]\"");
+            ProcessHandle worker = node.children().findFirst().orElseThrow();
+            node.destroyForcibly();
+            Await.await(PATIENCE, () -> worker.info().command().isEmpty() ? true : null, () -> "the worker still runs");
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+
+    private static RespClient connectIfOpen(int port) {
+        try {
+            return new RespClient(port);
+        } catch (IOException notOpenYet) {
+            return null;
+        }
     }
 
     @Test

@@ -157,6 +157,23 @@ final class LuaScriptsTest {
     }
 
     @Test
+    void withScriptsTurnedOffOnlyLockScriptsWork(@TempDir Path own) throws IOException {
+        String release = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
+        try (ClusterWithPorts single = new ClusterWithPorts(own, 1, "", "scripts: false");
+                RespClient locker = new RespClient(single.redisPort(0))) {
+            String digest = locker.call("SCRIPT", "LOAD", release);
+            play(locker, """
+                    SET lock me | +OK
+                    EVAL "return redis.call('del', 'lock')" 0 | -NOPERM Lua scripts are turned off<text>
+                    SCRIPT LOAD "return 1" | -NOPERM Lua scripts are turned off<text>
+                    SCRIPT KILL | -NOTBUSY <text>
+                    EVAL "%s" 1 lock you | :0
+                    EVALSHA %s 1 lock me | :1
+                    """.formatted(release, digest));
+        }
+    }
+
+    @Test
     void scriptsCannotLeaveTheSandbox() throws IOException {
         for (String name : List.of(
                 "os",
