@@ -154,13 +154,13 @@ final class Listeners {
                 redis.scriptMillisMax(),
                 redis.scriptMemoryBytesMax(),
                 List.of(System.getProperty("java.io.tmpdir"), settings.nodeFolder()));
-        return new ScriptRunner(
+        return new ScriptRunner(new ScriptRunner.Node(
                 network,
                 ScriptCluster.of(forwarder, replica.gateway()),
                 replica.access(),
                 new ScriptLimits(limits.keyBytesMax(), limits.valueBytesMax(), redis.timeoutMillis()),
                 lua,
-                lua.scriptThread());
+                lua.scriptThread()));
     }
 
     void openPeerPort() {

@@ -88,7 +88,7 @@ public final class PortState {
     /** Runs a script that another node has handed over. This node publishes its messages, because the reply may be lost. */
     @SuppressWarnings("FutureReturnValueIgnored") // Publishing does not fail.
     public void runForOtherNode(Caller caller, ScriptRequest request, Consumer<ScriptReply> onReply) {
-        node.scriptRunner().run(caller, request, scriptCommands(), false, reply -> {
+        node.scriptRunner().runForOtherNode(caller, request, scriptCommands(), reply -> {
             ScriptReply.Builder published = reply.toBuilder();
             published.getResultsBuilderList().forEach(ScriptResult.Builder::clearMessages);
             ScriptJob.publish(node.broker(), List.of(), reply).thenRun(() -> onReply.accept(published.build()));

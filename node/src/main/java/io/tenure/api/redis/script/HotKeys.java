@@ -7,20 +7,25 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keys on which scripts of this node have just conflicted. The next scripts on such a key would conflict too, and would make those at
- * the leader conflict. So they go to the leader at once. Confined to the network thread.
+ * The keys on which scripts of this node have just conflicted again and again. The next scripts on such a key would conflict too, and would
+ * make those at the leader conflict. So they go to the leader at once. Confined to the network thread.
  */
-final class ContendedKeys {
+final class HotKeys {
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int KEYS_MAX = 256;
 
     private final Map<ByteString, Long> untilNanos = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
     void add(ByteString key, long nowNanos) {
-        if (untilNanos.size() == KEYS_MAX) {
+        if (untilNanos.size() == KEYS_MAX && !untilNanos.containsKey(key)) {
             untilNanos.clear();
         }
         untilNanos.put(key, nowNanos + REMEMBERED_NANOS);
+    }
+
+    /** Those of these keys that are hot stay so, because scripts are queuing for them at the leader. */
+    void renew(Collection<ByteString> keys, long nowNanos) {
+        keys.forEach(key -> untilNanos.replace(key, nowNanos + REMEMBERED_NANOS));
     }
 
     boolean containsAny(Collection<ByteString> keys, long nowNanos) {

@@ -83,7 +83,7 @@ final class RoundExecution {
             ScriptReply reply;
             try {
                 reply = isLate.test(submission)
-                        ? Submission.failure(Outcome.BUSY, "the script has waited too long for other scripts")
+                        ? Submission.WAITED_TOO_LONG
                         : run(submission);
             } catch (RoundFullException e) {
                 transaction.rollBack(false);

@@ -10,6 +10,7 @@ import io.tenure.security.Caller;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** A script, or a MULTI with scripts, from its arrival until its reply. Only the network thread changes it. */
@@ -17,34 +18,80 @@ final class Submission {
     /** As many keys as one commit can validate. */
     static final int KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
+    static final ScriptReply WAITED_TOO_LONG = failure(Outcome.BUSY, "the script has waited too long for its turn");
+
     final Caller caller;
     final ScriptRequest request;
     final ScriptCommands.Factory commands;
-    final Consumer<ScriptReply> onReply;
 
-    /** On the clock of {@link ScriptRunner}, which stands still while the interpreter starts. */
+    /** On the {@link ScriptClock}. */
     final long deadlineNanos;
 
     /** The keys that it is expected to use. A tree, because a client can choose keys whose hash codes collide. */
     final NavigableSet<ByteString> keys = newKeySet();
 
     boolean mayBeHandedOver;
+    int conflicts;
+
+    /** Whether a commit with its effects is in flight. */
+    boolean isCommitting;
+
+    /** Calls {@link #onOverdue}. Null unless another node waits for the reply. */
+    Future<?> timer;
+
+    /** Whether the timer has fired. The script thread reads it too. */
+    volatile boolean isOverdue;
 
     /** Whether it must not share a commit, because it may be the reason why a shared one has failed. */
     boolean runsAlone;
 
+    private final Consumer<ScriptReply> onReply;
+    private final Runnable onRelease;
+    private boolean hasReplied;
+
+    /** {@code onRelease} is called once nothing holds the submission any more. */
     Submission(
             Caller caller,
             ScriptRequest request,
             ScriptCommands.Factory commands,
             long deadlineNanos,
-            Consumer<ScriptReply> onReply) {
+            Consumer<ScriptReply> onReply,
+ Runnable onRelease) {
         this.caller = caller;
         this.request = request;
         this.commands = commands;
         this.deadlineNanos = deadlineNanos;
         this.onReply = onReply;
+        this.onRelease = onRelease;
         expect(request.getExpectedKeysList());
+    }
+
+    /** Ends the submission. If it was overdue, it has had its reply already, and this one is dropped. */
+    void reply(ScriptReply reply) {
+        onRelease.run();
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        replyOnce(reply);
+    }
+
+    /** It stays in its round, which then commits nothing of it. */
+    void onOverdue() {
+        isOverdue = true;
+        if (!isCommitting) {
+            replyOnce(WAITED_TOO_LONG);
+        }
+    }
+
+    private void replyOnce(ScriptReply reply) {
+        if (!hasReplied) {
+            hasReplied = true;
+            onReply.accept(reply);
+        }
+    }
+
+    boolean hasReplied() {
+        return hasReplied;
     }
 
     static NavigableSet<ByteString> newKeySet() {

@@ -31,8 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,17 +52,22 @@ final class ScriptRunnerTest {
     /** A transaction, or else a script that is handed over. */
     private record Sent(Caller caller, TransactionRequest transaction, CompletableFuture<Result> result) {}
 
-    private final Network network = Network.open(Thread::new, System::nanoTime, Runnable::run);
+    private final AtomicLong nowNanos = new AtomicLong();
+
+    /** A script blocks while the test has taken the permit. */
+    private final Semaphore mayFinish = new Semaphore(1);
+
+    private final Network network = Network.open(Thread::new, nowNanos::get, Runnable::run);
     private final ExecutorService scriptThread = Executors.newSingleThreadExecutor();
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
     private final AtomicInteger runs = new AtomicInteger();
-    private final ScriptRunner runner = new ScriptRunner(
+    private final ScriptRunner runner = new ScriptRunner(new ScriptRunner.Node(
             network,
             new Cluster(),
             Access.WITHOUT_USERS,
             new ScriptLimits(100, 1000, TIMEOUT_MILLIS),
             new Engine(),
-            scriptThread);
+            scriptThread));
     private volatile boolean leads = true;
 
     @AfterEach
@@ -144,15 +151,15 @@ final class ScriptRunnerTest {
 
     @Test
     void aScriptNeverRunsAgainAfterAnUnknownHandOver() throws Exception {
-        CompletableFuture<ScriptReply> reply = conflictAtFollower();
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
         answer(next(), UNKNOWN);
         assertThat(outcomeOf(reply)).isEqualTo(Outcome.UNKNOWN);
-        assertThat(runs).hasValue(1);
+        assertThat(runs).hasValue(ScriptRunner.CONFLICTS_OF_HOT_KEY);
     }
 
     @Test
     void aScriptThatTheLeaderRefusesIsRetriedOnlyLocally() throws Exception {
-        CompletableFuture<ScriptReply> reply = conflictAtFollower();
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
         Sent handOver = next();
         assertThat(handOver.transaction).isNull();
         answer(handOver, new Result.Failed(Result.Failure.INVALID, 0, 1, "does not run scripts", null));
@@ -163,26 +170,78 @@ final class ScriptRunnerTest {
         assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
     }
 
-    private CompletableFuture<ScriptReply> conflictAtFollower() throws InterruptedException {
+    @Test
+    void aFollowerCommitsUnderItsOwnRequestIdUnlessTheKeyIsHot() throws Exception {
+        for (int script = 0; script < 2; script++) {
+            CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY - 1);
+            serveRead();
+            answer(next(), judged(true));
+            assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
+        }
+    }
+
+    @Test
+    void aKeyStaysHotWhileScriptsShareCommitsAtTheLeader() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
+        for (boolean shares : List.of(true, false)) {
+            Sent handOver = next();
+            assertThat(handOver.transaction).isNull();
+            nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+            answer(
+                    handOver,
+                    new Result.Scripted(ScriptReply.newBuilder()
+                            .setOutcome(Outcome.DONE)
+                            .setSharedCommit(shares)
+                            .build()));
+            assertThat(outcomeOf(reply)).isEqualTo(Outcome.DONE);
+            reply = submit(Identity.ROOT, "+k");
+        }
+        serveRead();
+    }
+
+    @Test
+    void aScriptOfAnotherNodeFailsAtItsDeadlineAndIsNotCommittedLater() throws Exception {
+        CompletableFuture<ScriptReply> reply = new CompletableFuture<>();
+        mayFinish.acquire();
+        network.loop()
+                .execute(() -> runner.runForOtherNode(
+                        new Caller(Caller.Port.REDIS, "test", Identity.ROOT),
+                        request("+k").toBuilder().setTimeoutMillis(200).build(),
+                        (caller, call) -> ScriptRunnerTest::plan,
+                        reply::complete));
+        serveRead();
+        assertThat(outcomeOf(reply)).isEqualTo(Outcome.BUSY);
+        mayFinish.release();
+        CompletableFuture<ScriptReply> reader = submit(Identity.ROOT, "k");
+        serveRead();
+        assertThat(outcomeOf(reader)).isEqualTo(Outcome.DONE);
+    }
+
+    private CompletableFuture<ScriptReply> conflictAtFollower(int times) throws InterruptedException {
         leads = false;
         CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k");
-        serveRead();
-        answer(next(), judged(false));
+        for (int i = 0; i < times; i++) {
+            serveRead();
+            answer(next(), judged(false));
+        }
         return reply;
     }
 
-    private CompletableFuture<ScriptReply> submit(Identity identity, String script) {
-        ScriptRequest request = ScriptRequest.newBuilder()
+    private static ScriptRequest request(String script) {
+        return ScriptRequest.newBuilder()
                 .addExpectedKeys(KEY)
                 .setTimeoutMillis(TIMEOUT_MILLIS)
                 .addParts(ScriptPart.newBuilder()
                         .setScript(ScriptCall.newBuilder().setText(ByteString.copyFromUtf8(script))))
                 .build();
+    }
+
+    private CompletableFuture<ScriptReply> submit(Identity identity, String script) {
         CompletableFuture<ScriptReply> reply = new CompletableFuture<>();
         network.loop()
                 .execute(() -> runner.run(
                         new Caller(Caller.Port.REDIS, "test", identity),
-                        request,
+                        request(script),
                         (caller, call) -> ScriptRunnerTest::plan,
                         true,
                         reply::complete));
@@ -261,6 +320,8 @@ final class ScriptRunnerTest {
         @Override
         public ByteString run(String owner, ScriptCall script, Host host) {
             runs.incrementAndGet();
+            mayFinish.acquireUninterruptibly();
+            mayFinish.release();
             Reply last = null;
             for (String word : script.getText().toStringUtf8().split(" ", -1)) {
                 last = host.call(new Request(new byte[][] {word.getBytes(StandardCharsets.UTF_8)}));
