@@ -80,7 +80,10 @@ final class ScriptHandOverTest {
         logic.reply(
                 1,
                 first.connection(),
-                ClientReply.newBuilder().setId(first.request().getId()).setOutcome(Outcome.DONE).build());
+                ClientReply.newBuilder()
+                        .setId(first.request().getId())
+                        .setOutcome(Outcome.DONE)
+                        .build());
         only(Action.Complete.class);
         logic.script(DEADLINE_NANOS / 2, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
         sent(first.connection());

@@ -35,6 +35,9 @@ final class HostFunctions {
     /** Whether the running script has called {@code redis.setresp(3)}. */
     boolean isResp3;
 
+    /** Null unless the running script is part of a batch. */
+    PredictedCalls predicted;
+
     HostFunctions(DataInputStream in, DataOutputStream out) {
         this.in = in;
         this.out = out;
@@ -91,18 +94,30 @@ final class HostFunctions {
             return true;
         }
         int count = stack.top();
-        out.writeByte(WorkerProtocol.CALL);
-        out.writeInt(count);
+        byte[][] words = new byte[count][];
         for (int i = 1; i <= count; i++) {
-            WorkerProtocol.writeBytes(
-                    out,
-                    stack.type(i) == LUA_TNUMBER
-                            ? LuaStack.digits(stack.api.lua_tonumber(stack.state, i))
-                            : stack.bytes(i));
+            words[i - 1] = stack.type(i) == LUA_TNUMBER
+                    ? LuaStack.digits(stack.api.lua_tonumber(stack.state, i))
+                    : stack.bytes(i);
+        }
+        stack.pop(count);
+        DataInputStream reply = predicted == null ? askNode(words) : predicted.replyTo(words);
+        if (reply == null) {
+            stack.pushTable("err", "ERR this call was not predicted".getBytes(StandardCharsets.US_ASCII));
+            return true;
+        }
+        return stack.pushReply(reply, isResp3);
+    }
+
+    /** Returns the stream on which the reply arrives. */
+    private DataInputStream askNode(byte[][] words) throws IOException {
+        out.writeByte(WorkerProtocol.CALL);
+        out.writeInt(words.length);
+        for (byte[] word : words) {
+            WorkerProtocol.writeBytes(out, word);
         }
         out.flush();
-        stack.pop(count);
-        return stack.pushReply(in, isResp3);
+        return in;
     }
 
     private static String wrongWithArguments(LuaStack stack) {

@@ -2,6 +2,7 @@ package io.tenure.server.lua;
 
 import com.google.protobuf.ByteString;
 import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.ScriptAbortedException;
 import io.tenure.api.redis.script.ScriptEngine;
 import io.tenure.protocol.proto.ScriptCall;
@@ -30,8 +31,9 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
 
     private static final String STOPPING = "was stopped with its node";
 
-    private static final String CANNOT_START = "could not run, because the Lua worker does not start. It needs Linux with glibc or macOS, "
-            + "and a temporary or data directory that is writable and not mounted with noexec. The node's log has the cause";
+    private static final String CANNOT_START =
+            "could not run, because the Lua worker does not start. It needs Linux with glibc or macOS, "
+                    + "and a temporary or data directory that is writable and not mounted with noexec. The node's log has the cause";
 
     private final int millisMax;
     private final int memoryBytesMax;
@@ -48,6 +50,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             new ScheduledThreadPoolExecutor(1, daemon("tenure-script-timer"), new ThreadPoolExecutor.DiscardPolicy());
     private final Alarm alarm = new Alarm(timer);
     private final RateLimitedLog log = new RateLimitedLog(LOGGER, System::nanoTime);
+    private final CallPredictor predictor = new CallPredictor();
     private final AtomicLong startupNanos = new AtomicLong();
 
     /** Null until first use. Only the script thread sets it. */
@@ -87,13 +90,16 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
     @Override
     public ByteString run(String owner, ScriptCall script, Host host) throws ScriptAbortedException {
         WorkerProcess running = usableWorker();
-        long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax) - host.waitedNanos();
-        Runnable onTimeout = () -> running.kill("ran for more than " + millisMax + " ms (redis.scriptMillisMax)");
+        CallPredictor.Run observed = predictor.new Run(owner, script);
+        long startNanos = System.nanoTime();
+        long dueNanos = startNanos + TimeUnit.MILLISECONDS.toNanos(millisMax) - host.waitedNanos();
+        Runnable onTimeout = () -> killAsTooSlow(running);
         setRunningOwner(owner);
         alarm.set(dueNanos + host.waitedNanos(), onTimeout);
         try {
             return running.run(owner, script, request -> {
                 alarm.clear();
+                observed.add(request);
                 Reply reply = host.call(request);
                 alarm.set(dueNanos + host.waitedNanos(), onTimeout);
                 if (System.nanoTime() - (dueNanos + host.waitedNanos()) > 0) {
@@ -111,6 +117,33 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
         } finally {
             alarm.clear();
             setRunningOwner(null);
+            observed.end(System.nanoTime() - startNanos);
+        }
+    }
+
+    private void killAsTooSlow(WorkerProcess running) {
+        running.kill("ran for more than " + millisMax + " ms (redis.scriptMillisMax)");
+    }
+
+    @Override
+    public List<Request> predictCalls(String owner, ScriptCall script) {
+        return predictor.predict(owner, script);
+    }
+
+    @Override
+    public List<ByteString> runBatch(String owner, List<Predicted> batch) {
+        WorkerProcess running = worker;
+        if (running == null || !running.isUsable()) {
+            return List.of();
+        }
+        alarm.set(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax), () -> killAsTooSlow(running));
+        try {
+            return running.runBatch(owner, batch);
+        } catch (IOException e) {
+            log.warn("a batch of scripts of {} {}; they run again, one at a time", owner, whyEnded(running, e));
+            return List.of();
+        } finally {
+            alarm.clear();
         }
     }
 
@@ -139,8 +172,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             }
             nextStartNanos = System.nanoTime() + START_PAUSE_NANOS;
         }
-        throw new ScriptAbortedException(
-                isClosed ? STOPPING : CANNOT_START);
+        throw new ScriptAbortedException(isClosed ? STOPPING : CANNOT_START);
     }
 
     private boolean start(String directory) {

@@ -82,19 +82,31 @@ final class LuaWorker {
         while (true) {
             out.flush();
             String owner = in.readUTF();
-            Sandbox sandbox = leastRecentFirst.remove(owner);
-            sandbox = sandbox == null ? new Sandbox(in, out) : sandbox;
-            watchdog.watch(sandbox);
-            byte[] result = sandbox.runNext();
-            watchdog.endWatch();
-            if (result == null) {
-                out.writeByte(WorkerProtocol.TOO_LARGE);
-            } else {
-                out.writeByte(WorkerProtocol.RESULT);
-                WorkerProtocol.writeBytes(out, result);
+            int batchSize = in.readInt();
+            if (batchSize == 0) {
+                runNext(owner, null);
             }
-            keepIfSmall(owner, sandbox);
+            for (int i = 0; i < batchSize; i++) {
+                runNext(owner, new PredictedCalls(in));
+            }
         }
+    }
+
+    private void runNext(String owner, PredictedCalls predicted) throws IOException {
+        Sandbox sandbox = leastRecentFirst.remove(owner);
+        sandbox = sandbox == null ? new Sandbox(in, out) : sandbox;
+        watchdog.watch(sandbox);
+        byte[] result = sandbox.runNext(predicted);
+        watchdog.endWatch();
+        if (predicted != null && !predicted.wereExact()) {
+            out.writeByte(WorkerProtocol.DEVIATED);
+        } else if (result == null) {
+            out.writeByte(WorkerProtocol.TOO_LARGE);
+        } else {
+            out.writeByte(WorkerProtocol.RESULT);
+            WorkerProtocol.writeBytes(out, result);
+        }
+        keepIfSmall(owner, sandbox);
     }
 
     private void keepIfSmall(String owner, Sandbox sandbox) {

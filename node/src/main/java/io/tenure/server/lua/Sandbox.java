@@ -46,8 +46,13 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
-    /** Reads a script with its arguments, runs it, and returns its encoded reply. Returns null if that is too large. */
-    byte[] runNext() throws IOException {
+    /**
+     * Reads a script with its arguments, runs it, and returns its encoded reply. Returns null if that is too large.
+     *
+     * @param predicted null if the script is to send its calls to the node
+     */
+    byte[] runNext(PredictedCalls predicted) throws IOException {
+        host.predicted = predicted;
         boolean onlyCompiles = in.readBoolean();
         host.isResp3 = false;
         lua.pushValue(onlyCompiles ? COMPILE : RUN);

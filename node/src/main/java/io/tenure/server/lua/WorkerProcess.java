@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.ScriptAbortedException;
+import io.tenure.api.redis.script.ScriptEngine;
 import io.tenure.api.redis.script.ScriptValues;
 import io.tenure.protocol.OneLine;
 import io.tenure.protocol.proto.ScriptCall;
@@ -48,6 +49,8 @@ final class WorkerProcess {
             "-Xlog:disable",
             "--enable-native-access=ALL-UNNAMED");
 
+    private static final int BATCH_RESULTS_BYTES_MAX = 1 << 20;
+
     private final Path directory;
     private final Process process;
     private final DataInputStream in;
@@ -65,8 +68,7 @@ final class WorkerProcess {
             deleteDirectory();
             throw e;
         }
-        in = new DataInputStream(
-                new BufferedInputStream(process.getInputStream(), WorkerProtocol.BUFFER_BYTES));
+        in = new DataInputStream(new BufferedInputStream(process.getInputStream(), WorkerProtocol.BUFFER_BYTES));
         out = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), WorkerProtocol.BUFFER_BYTES));
     }
 
@@ -81,7 +83,9 @@ final class WorkerProcess {
                 directory.toString(),
                 Integer.toString(memoryBytesMax),
                 Long.toString(ProcessHandle.current().pid())));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
         // The node's environment may contain secrets, JVM options, or a locale that changes how Lua prints numbers.
         Map<String, String> environment = builder.environment();
         environment.keySet().retainAll(Set.of("LD_LIBRARY_PATH", "SystemRoot"));
@@ -114,16 +118,15 @@ final class WorkerProcess {
     ByteString run(String owner, ScriptCall script, Function<Request, Reply> calls)
             throws IOException, ScriptAbortedException {
         out.writeUTF(owner);
-        out.writeBoolean(script.getCompileOnly());
-        write(script.getText());
-        write(script.getKeysList());
-        write(script.getArgumentsList());
+        out.writeInt(0);
+        write(script);
         while (true) {
             out.flush();
             byte message = in.readByte();
             switch (message) {
-                case WorkerProtocol.CALL -> ScriptValues.write(calls.apply(readCall()), out);
-                case WorkerProtocol.LOG -> LOGGER.debug("a script of {} has logged: {}", owner, readLogLine());
+                case WorkerProtocol.CALL ->
+                    ScriptValues.write(calls.apply(new Request(WorkerProtocol.readCall(in))), out);
+                case WorkerProtocol.LOG -> logLine(owner);
                 case WorkerProtocol.RESULT -> {
                     return UnsafeByteOperations.unsafeWrap(WorkerProtocol.readBytes(in, ScriptValues.BYTES_MAX));
                 }
@@ -133,6 +136,51 @@ final class WorkerProcess {
                 default -> throw new IOException("an unknown message " + message);
             }
         }
+    }
+
+    /** As {@link ScriptEngine#runBatch}. After an {@link IOException}, the worker must be {@linkplain #stop stopped}. */
+    List<ByteString> runBatch(String owner, List<ScriptEngine.Predicted> batch) throws IOException {
+        out.writeUTF(owner);
+        out.writeInt(batch.size());
+        for (ScriptEngine.Predicted predicted : batch) {
+            out.writeInt(predicted.calls().size());
+            for (int i = 0; i < predicted.calls().size(); i++) {
+                write(predicted.calls().get(i).from(0));
+                write(predicted.replies().get(i));
+            }
+            write(predicted.script());
+        }
+        out.flush();
+        List<ByteString> values = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < batch.size(); i++) {
+            byte[] value = readResultInBatch(owner);
+            bytes += value == null ? 0 : value.length;
+            if (value != null && bytes <= BATCH_RESULTS_BYTES_MAX) {
+                values.add(UnsafeByteOperations.unsafeWrap(value));
+            }
+        }
+        return values.size() == batch.size() ? values : List.of();
+    }
+
+    /** Returns null if the script has no result that can be used. */
+    private byte[] readResultInBatch(String owner) throws IOException {
+        byte message = in.readByte();
+        for (; message == WorkerProtocol.LOG; message = in.readByte()) {
+            logLine(owner);
+        }
+        return switch (message) {
+            case WorkerProtocol.RESULT -> WorkerProtocol.readBytes(in, ScriptValues.BYTES_MAX);
+            case WorkerProtocol.DEVIATED, WorkerProtocol.TOO_LARGE -> null;
+            default -> throw new IOException("an unknown message " + message);
+        };
+    }
+
+    private void write(ScriptCall script) throws IOException {
+        out.writeBoolean(script.getCompileOnly());
+        write(script.getText());
+        write(script.getKeysList());
+        write(script.getArgumentsList());
     }
 
     private void write(List<ByteString> words) throws IOException {
@@ -147,22 +195,10 @@ final class WorkerProcess {
         bytes.writeTo(out);
     }
 
-    private Request readCall() throws IOException {
-        byte[][] words = new byte[WorkerProtocol.readCount(in, WorkerProtocol.CALL_WORDS_MAX)][];
-        if (words.length == 0) {
-            throw new IOException("a call without a command");
-        }
-        int bytesLeft = WorkerProtocol.CALL_BYTES_MAX;
-        for (int i = 0; i < words.length; i++) {
-            words[i] = WorkerProtocol.readBytes(in, bytesLeft);
-            bytesLeft -= words[i].length;
-        }
-        return new Request(words);
-    }
-
-    private String readLogLine() throws IOException {
+    private void logLine(String owner) throws IOException {
         String text = new String(WorkerProtocol.readBytes(in, WorkerProtocol.LOG_BYTES_MAX), StandardCharsets.UTF_8);
-        return Tokens.redact(OneLine.of(text, WorkerProtocol.LOG_BYTES_MAX));
+        LOGGER.debug(
+                "a script of {} has logged: {}", owner, Tokens.redact(OneLine.of(text, WorkerProtocol.LOG_BYTES_MAX)));
     }
 
     boolean isUsable() {

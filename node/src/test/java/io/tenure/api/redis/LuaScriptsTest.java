@@ -158,7 +158,8 @@ final class LuaScriptsTest {
 
     @Test
     void withScriptsTurnedOffOnlyLockScriptsWork(@TempDir Path own) throws IOException {
-        String release = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
+        String release =
+                "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
         try (ClusterWithPorts single = new ClusterWithPorts(own, 1, "", "scripts: false");
                 RespClient locker = new RespClient(single.redisPort(0))) {
             String digest = locker.call("SCRIPT", "LOAD", release);

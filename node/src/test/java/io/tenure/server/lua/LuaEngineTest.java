@@ -37,8 +37,17 @@ final class LuaEngineTest {
     }
 
     private static Reply run(LuaEngine engine, String script, Runnable onCall) throws ScriptAbortedException {
-        ScriptCall call =
-                ScriptCall.newBuilder().setText(ByteString.copyFromUtf8(script)).build();
+        return run(engine, call(script, ""), onCall);
+    }
+
+    private static ScriptCall call(String script, String argument) {
+        return ScriptCall.newBuilder()
+                .setText(ByteString.copyFromUtf8(script))
+                .addArguments(ByteString.copyFromUtf8(argument))
+                .build();
+    }
+
+    private static Reply run(LuaEngine engine, ScriptCall call, Runnable onCall) throws ScriptAbortedException {
         return ScriptValues.decode(engine.run("owner", call, new ScriptEngine.Host() {
                     @Override
                     public Reply call(Request request) {
@@ -70,6 +79,44 @@ final class LuaEngineTest {
     }
 
     @Test
+    void aBatchCountsOnlyIfEveryScriptMakesExactlyItsPredictedCalls() throws Exception {
+        String script = """
+                local a = ARGV[1]
+                if a == 'fewer' then return 0 end
+                if a == 'memory' then string.rep('x', 2^26) end
+                local reply = redis.pcall(a == 'other' and 'del' or 'get', a)
+                if a == 'more' then redis.pcall('get', a) end
+                return reply""";
+        try (LuaEngine engine = engine(folder)) {
+            ClusterWithPorts.await("two quick runs", () -> {
+                run(engine, call(script, "a"), () -> {});
+                return engine.predictCalls("owner", call(script, "b")) != null;
+            });
+            assertThat(engine.predictCalls("other", call(script, "b"))).isNull();
+            for (String deviation : List.of("fewer", "more", "other")) {
+                assertThat(runBatch(engine, script, "b", deviation, "c"))
+                        .as(deviation)
+                        .isEmpty();
+                assertThat(runBatch(engine, script, "b", "c")).containsExactly(Reply.of("b"), Reply.of("c"));
+            }
+            assertThat(runBatch(engine, script, "b", "memory")).isEmpty();
+        }
+    }
+
+    /** The reply to each script's call is the script's argument. */
+    private static List<Reply> runBatch(LuaEngine engine, String script, String... arguments) {
+        List<ScriptEngine.Predicted> batch = Stream.of(arguments)
+                .map(argument -> new ScriptEngine.Predicted(
+                        call(script, argument),
+                        engine.predictCalls("owner", call(script, argument)),
+                        List.of(ScriptValues.encode(Reply.of(argument)))))
+                .toList();
+        return engine.runBatch("owner", batch).stream()
+                .map(value -> ScriptValues.decode(value).orElseThrow())
+                .toList();
+    }
+
+    @Test
     void aBusyWorkerEndsWhenItsNodeIsKilled() throws Exception {
         Process node = startBusyNode(System.getProperty("java.class.path"));
         List<ProcessHandle> workers = List.of();
@@ -97,8 +144,12 @@ final class LuaEngineTest {
         }
         Process node = startBusyNode(broken + File.pathSeparator + System.getProperty("java.class.path"));
         try {
-            assertThat(node.inputReader().lines().takeWhile(line -> !line.equals("started")).collect(Collectors.joining("\n")))
-                    .contains("the library does not load", "UnsatisfiedLinkError", "It needs Linux with glibc or macOS");
+            assertThat(node.inputReader()
+                            .lines()
+                            .takeWhile(line -> !line.equals("started"))
+                            .collect(Collectors.joining("\n")))
+                    .contains(
+                            "the library does not load", "UnsatisfiedLinkError", "It needs Linux with glibc or macOS");
             assertThat(folder).isEmptyDirectory();
         } finally {
             node.destroyForcibly();

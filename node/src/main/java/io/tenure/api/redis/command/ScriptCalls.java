@@ -49,6 +49,15 @@ final class ScriptCalls implements ScriptCommands {
                 result -> ScriptJob.reply(planned, result));
     }
 
+    @Override
+    public boolean mayPlanInAdvance(Request request) {
+        Command command = session.port().commands().named(request.word(0));
+        return command != null
+                && command.keys().equals(Command.Keys.FIRST)
+                && command.takes(request)
+                && session.login().may(command.rights().of(session, command.keys(), request));
+    }
+
     private Plan planOrThrow(Request request) {
         Command command = session.port().commands().named(request.word(0));
         if (command == null) {

@@ -1,8 +1,6 @@
 package io.tenure.api.redis.script;
 
 import com.google.protobuf.ByteString;
-import io.tenure.api.redis.resp.Reply;
-import io.tenure.api.redis.resp.Request;
 import io.tenure.api.redis.script.RoundKeys.ReadFailedException;
 import io.tenure.kv.txn.OptimisticTransaction;
 import io.tenure.kv.txn.TooLargeException;
@@ -11,7 +9,6 @@ import io.tenure.protocol.Transactions;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptCall;
-import io.tenure.protocol.proto.ScriptMessage;
 import io.tenure.protocol.proto.ScriptPart;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptResult;
@@ -53,11 +50,6 @@ final class RoundExecution {
         }
     }
 
-    /** What one script may publish. Each message also counts for the memory of its objects. */
-    private static final int MESSAGES_BYTES_MAX = 4 << 20;
-
-    private static final int MESSAGE_OVERHEAD_BYTES = 256;
-
     private final ScriptEngine engine;
     private final Access access;
     private final ScriptLimits limits;
@@ -77,31 +69,49 @@ final class RoundExecution {
 
     /** Returns the drafts of the first submissions, and of at least one. The others did not fit, and have had no effect. */
     List<Draft> run(List<Submission> submissions, Predicate<Submission> isLate) throws ReadFailedException {
-        for (Submission submission : submissions) {
-            wasAborted = false;
-            transaction.begin();
-            ScriptReply reply;
-            try {
-                reply = isLate.test(submission)
-                        ? Submission.WAITED_TOO_LONG
-                        : run(submission);
-            } catch (RoundFullException e) {
-                transaction.rollBack(false);
-                break;
+        BatchExecution batches = new BatchExecution(engine, limits, keys);
+        while (drafts.size() < submissions.size() && replyBytes <= Limits.ANSWER_BYTES_MAX) {
+            List<Submission> waiting = submissions.subList(drafts.size(), submissions.size());
+            List<ByteString> values = batches.run(waiting, isLate);
+            for (ByteString value : values) {
+                add(new Draft(
+                        ScriptReply.newBuilder()
+                                .setOutcome(Outcome.DONE)
+                                .addResults(ScriptResult.newBuilder().setValue(value))
+                                .build(),
+                        false));
             }
-            if (reply.getOutcome() == Outcome.DONE) {
-                transaction.keep();
-            } else {
-                transaction.rollBack(false);
-            }
-            drafts.add(new Draft(reply, wasAborted));
-            keys.onShared();
-            replyBytes += reply.getSerializedSize();
-            if (replyBytes > Limits.ANSWER_BYTES_MAX) {
+            if (values.isEmpty() && !runSingly(waiting.get(0), isLate)) {
                 break;
             }
         }
         return drafts;
+    }
+
+    /** Returns false if the submission does not fit the round. */
+    private boolean runSingly(Submission submission, Predicate<Submission> isLate) throws ReadFailedException {
+        wasAborted = false;
+        transaction.begin();
+        ScriptReply reply;
+        try {
+            reply = isLate.test(submission) ? Submission.WAITED_TOO_LONG : run(submission);
+        } catch (RoundFullException e) {
+            transaction.rollBack(false);
+            return false;
+        }
+        if (reply.getOutcome() == Outcome.DONE) {
+            transaction.keep();
+        } else {
+            transaction.rollBack(false);
+        }
+        add(new Draft(reply, wasAborted));
+        return true;
+    }
+
+    private void add(Draft draft) {
+        drafts.add(draft);
+        keys.onShared();
+        replyBytes += draft.reply().getSerializedSize();
     }
 
     private ScriptReply run(Submission submission) throws ReadFailedException, RoundFullException {
@@ -154,14 +164,14 @@ final class RoundExecution {
         return refusal == null ? null : Submission.failure(Outcome.DENIED, refusal.reason());
     }
 
-    private static TransactionRequest transactionOf(List<KeyStep> steps) {
+    static TransactionRequest transactionOf(List<KeyStep> steps) {
         return TransactionRequest.newBuilder().addAllSteps(steps).build();
     }
 
     /** As in Redis, a script that ends with an error keeps its writes. One that is aborted does not. */
     private ScriptResult runScript(Submission submission, ScriptCall script)
             throws ReadFailedException, RoundFullException {
-        Calls calls = new Calls(submission.commands.open(submission.caller, script));
+        CallExecution calls = new CallExecution(submission.commands.open(submission.caller, script), keys, limits);
         transaction.begin();
         ByteString value = null;
         ScriptAbortedException abort = null;
@@ -189,53 +199,5 @@ final class RoundExecution {
         return ScriptResult.newBuilder()
                 .setValue(ScriptValues.error("ERR the script " + abort.getMessage() + "; it had no effect"))
                 .build();
-    }
-
-    /** A script can catch any error. So after a call that it must not survive, all its calls fail and its result is ignored. */
-    private final class Calls implements ScriptEngine.Host {
-        private final ScriptCommands commands;
-        private final List<ScriptMessage> messages = new ArrayList<>();
-        private long messageBytes;
-        private ReadFailedException readFailure;
-        private ScriptAbortedException excess;
-
-        Calls(ScriptCommands commands) {
-            this.commands = commands;
-        }
-
-        @Override
-        public Reply call(Request request) {
-            try {
-                if (readFailure == null && excess == null) {
-                    return apply(commands.plan(request));
-                }
-            } catch (TooLargeException e) {
-                return new Reply.Failure("ERR " + e.getMessage());
-            } catch (ScriptAbortedException e) {
-                excess = e;
-            } catch (ReadFailedException e) {
-                readFailure = e;
-            }
-            return new Reply.Failure("ERR the script has been aborted");
-        }
-
-        private Reply apply(ScriptCommands.Planned planned)
-                throws TooLargeException, ScriptAbortedException, ReadFailedException {
-            for (ScriptMessage message : planned.messages()) {
-                messages.add(message);
-                messageBytes += MESSAGE_OVERHEAD_BYTES + message.getSerializedSize();
-            }
-            if (messageBytes > MESSAGES_BYTES_MAX) {
-                throw new ScriptAbortedException("publishes more than " + MESSAGES_BYTES_MAX + " bytes");
-            }
-            TransactionRequest command = transactionOf(planned.steps());
-            String wrong = Transactions.wrongWith(command, limits.keyBytesMax(), limits.valueBytesMax());
-            return wrong == null ? planned.reply().apply(keys.apply(command)) : new Reply.Failure("ERR " + wrong);
-        }
-
-        @Override
-        public long waitedNanos() {
-            return keys.waitedNanos();
-        }
     }
 }

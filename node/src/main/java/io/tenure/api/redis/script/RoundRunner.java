@@ -165,7 +165,8 @@ final class RoundRunner {
         long replyBytes = drafts.stream()
                 .mapToLong(draft -> draft.reply().getSerializedSize())
                 .sum();
-        if (replyBytes > (long) ScriptMemory.SUBMISSION_BYTES * drafts.size() && memory.isExhaustedWithout(round.heldBytes)) {
+        if (replyBytes > (long) ScriptMemory.SUBMISSION_BYTES * drafts.size()
+                && memory.isExhaustedWithout(round.heldBytes)) {
             replyToAll(round, ScriptMemory.EXHAUSTED);
             return;
         }
@@ -195,8 +196,10 @@ final class RoundRunner {
     private void reply(Round round, List<Draft> drafts, long index) {
         end(round, (submission, place) -> {
             if (place < drafts.size()) {
-                submission.reply(
-                        drafts.get(place).reply().toBuilder().setIndex(index).setSharedCommit(drafts.size() > 1).build());
+                submission.reply(drafts.get(place).reply().toBuilder()
+                        .setIndex(index)
+                        .setSharedCommit(drafts.size() > 1)
+                        .build());
             } else {
                 add(submission);
             }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The Redis commands, as one run of a script sees them. It is used on the script thread. */
-@FunctionalInterface
 public interface ScriptCommands {
     /** A command's steps, what it publishes, and the function that makes its reply from the results of the steps. */
     record Planned(List<KeyStep> steps, List<ScriptMessage> messages, Function<ScriptResult, Reply> reply) {}
@@ -24,4 +23,7 @@ public interface ScriptCommands {
 
     /** Checks the caller's rights, and plans the command. A refused command has no steps, and an error as its reply. */
     Planned plan(Request request);
+
+    /** Whether the command is on one key and the caller may run it, so that planning it leaves no trace, not even in the audit log. */
+    boolean mayPlanInAdvance(Request request);
 }

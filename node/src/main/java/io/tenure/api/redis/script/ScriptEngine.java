@@ -4,11 +4,17 @@ import com.google.protobuf.ByteString;
 import io.tenure.api.redis.resp.Reply;
 import io.tenure.api.redis.resp.Request;
 import io.tenure.protocol.proto.ScriptCall;
+import java.util.List;
 
 /** The Lua interpreter. One thread runs scripts, one at a time, and blocks meanwhile. */
 public interface ScriptEngine {
     /** The error of a script that does not compile begins with this. */
     String COMPILE_ERROR = "ERR Error compiling script (new function): ";
+
+    int PREDICTED_CALLS_MAX = 8;
+
+    /** A script with the calls that it is expected to make, and their replies in the encoding of {@link ScriptValues}. */
+    record Predicted(ScriptCall script, List<Request> calls, List<ByteString> replies) {}
 
     /** Serves the commands of one script. */
     interface Host {
@@ -26,6 +32,15 @@ public interface ScriptEngine {
      * @throws ScriptAbortedException if the script did not run to its end, so its writes must be discarded
      */
     ByteString run(String owner, ScriptCall script, Host host) throws ScriptAbortedException;
+
+    /** Returns all calls that a script will probably make, judging by its earlier runs. Returns null if it cannot tell. */
+    List<Request> predictCalls(String owner, ScriptCall script);
+
+    /**
+     * Runs scripts whose calls have been answered in advance, and returns their replies as {@link #run} does. The list is empty unless
+     * every script has made exactly its predicted calls, and has stayed within its limits.
+     */
+    List<ByteString> runBatch(String owner, List<Predicted> batch);
 
     /** The total time that the interpreter has taken to start. Any thread may call it. */
     long startupNanos();

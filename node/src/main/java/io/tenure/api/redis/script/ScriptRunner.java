@@ -103,7 +103,8 @@ public final class ScriptRunner {
             Caller caller, ScriptRequest request, ScriptCommands.Factory commands, Consumer<ScriptReply> onReply) {
         Refusal refusal = node.access().check(caller, "EVAL", Needs.of(Privilege.SCRIPTS));
         if (refusal != null || memory.isExhausted()) {
-            onReply.accept(refusal == null ? ScriptMemory.EXHAUSTED : Submission.failure(Outcome.DENIED, refusal.reason()));
+            onReply.accept(
+                    refusal == null ? ScriptMemory.EXHAUSTED : Submission.failure(Outcome.DENIED, refusal.reason()));
             return null;
         }
         long bytes = ScriptMemory.bytesOf(request);
@@ -129,7 +130,8 @@ public final class ScriptRunner {
     /** Far from the leader, a script has time for fewer attempts. It keeps about two thirds of its time for the leader. */
     private void afterConflict(Submission submission, List<ByteString> changed) {
         submission.conflicts++;
-        boolean isShortOfTime = clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
+        boolean isShortOfTime =
+                clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
         if (submission.conflicts >= CONFLICTS_OF_HOT_KEY || isShortOfTime) {
             changed.forEach(key -> hotKeys.add(key, clock.nowNanos()));
         }

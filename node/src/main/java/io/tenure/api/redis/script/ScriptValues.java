@@ -5,6 +5,7 @@ import io.tenure.api.redis.resp.Reply;
 import io.tenure.protocol.Limits;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -77,6 +78,17 @@ public final class ScriptValues {
         out.writeByte(type);
         out.writeInt(bytes.size());
         bytes.writeTo(out);
+    }
+
+    /** As {@link #write(Reply, DataOutputStream)}. */
+    public static ByteString encode(Reply reply) {
+        ByteString.Output bytes = ByteString.newOutput();
+        try {
+            write(reply, new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteString();
     }
 
     static ByteString error(String text) {

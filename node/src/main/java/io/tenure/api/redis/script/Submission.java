@@ -56,7 +56,7 @@ final class Submission {
             ScriptCommands.Factory commands,
             long deadlineNanos,
             Consumer<ScriptReply> onReply,
- Runnable onRelease) {
+            Runnable onRelease) {
         this.caller = caller;
         this.request = request;
         this.commands = commands;

@@ -35,8 +35,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of rounds. The test plays the cluster, and a script is a list of words: a key to read, or "+" and a key to increment. */
 final class ScriptRunnerTest {
@@ -69,6 +72,7 @@ final class ScriptRunnerTest {
             new Engine(),
             scriptThread));
     private volatile boolean leads = true;
+    private volatile boolean predicts;
 
     @AfterEach
     void stop() {
@@ -123,6 +127,24 @@ final class ScriptRunnerTest {
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
         answer(commit, judged(true));
         assertThat(valueOf(waiting.get(2))).isEqualTo(Reply.of(12));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"+k, 13, 1", "k, 12, 4"})
+    void aBatchIsUndoneIfAPredictionIsWrong(String secondScript, int sum, int singleRuns) throws Exception {
+        predicts = true;
+        List<CompletableFuture<ScriptReply>> replies = Stream.of("k", "+k", secondScript, "+k")
+                .map(script -> submit(Identity.ROOT, script))
+                .toList();
+        serveRead();
+        serveRead();
+        Sent commit = next();
+        assertThat(commit.transaction.getConditionsCount()).isEqualTo(2);
+        assertThat(commit.transaction.getSteps(0).getValue().toStringUtf8()).isEqualTo(Integer.toString(sum));
+        answer(commit, judged(true));
+        assertThat(valueOf(replies.get(1))).isEqualTo(Reply.of(11));
+        assertThat(valueOf(replies.get(3))).isEqualTo(Reply.of(sum));
+        assertThat(runs).hasValue(singleRuns);
     }
 
     @Test
@@ -207,7 +229,7 @@ final class ScriptRunnerTest {
                 .execute(() -> runner.runForOtherNode(
                         new Caller(Caller.Port.REDIS, "test", Identity.ROOT),
                         request("+k").toBuilder().setTimeoutMillis(200).build(),
-                        (caller, call) -> ScriptRunnerTest::plan,
+                        (caller, call) -> new Commands(),
                         reply::complete));
         serveRead();
         assertThat(outcomeOf(reply)).isEqualTo(Outcome.BUSY);
@@ -242,21 +264,31 @@ final class ScriptRunnerTest {
                 .execute(() -> runner.run(
                         new Caller(Caller.Port.REDIS, "test", identity),
                         request(script),
-                        (caller, call) -> ScriptRunnerTest::plan,
+                        (caller, call) -> new Commands(),
                         true,
                         reply::complete));
         return reply;
     }
 
-    private static ScriptCommands.Planned plan(Request request) {
-        boolean adds = request.word(0).startsWith("+");
-        KeyStep step = KeyStep.newBuilder()
-                .setKind(adds ? StepKind.ADD : StepKind.GET)
-                .setKey(request.bytes(0).substring(adds ? 1 : 0))
-                .setAmount(1)
-                .build();
-        return new ScriptCommands.Planned(
-                List.of(step), List.of(), result -> Reply.of(result.getSteps(0).getNumber()));
+    private static final class Commands implements ScriptCommands {
+        @Override
+        public boolean mayPlanInAdvance(Request request) {
+            return true;
+        }
+
+        @Override
+        public Planned plan(Request request) {
+            boolean adds = request.word(0).startsWith("+");
+            KeyStep step = KeyStep.newBuilder()
+                    .setKind(adds ? StepKind.ADD : StepKind.GET)
+                    .setKey(request.bytes(0).substring(adds ? 1 : 0))
+                    .setAmount(1)
+                    .build();
+            return new ScriptCommands.Planned(
+                    List.of(step),
+                    List.of(),
+                    result -> Reply.of(result.getSteps(0).getNumber()));
+        }
     }
 
     private Sent next() throws InterruptedException {
@@ -330,6 +362,19 @@ final class ScriptRunnerTest {
                     .put(ScriptValues.INTEGER)
                     .putLong(((Reply.Whole) last).number())
                     .array());
+        }
+
+        /** The prediction is always one increment. */
+        @Override
+        public List<Request> predictCalls(String owner, ScriptCall script) {
+            return predicts ? List.of(new Request(new byte[][] {{'+', 'k'}})) : null;
+        }
+
+        @Override
+        public List<ByteString> runBatch(String owner, List<Predicted> batch) {
+            boolean isRight = batch.stream()
+                    .allMatch(each -> each.script().getText().toStringUtf8().equals("+k"));
+            return isRight ? batch.stream().map(each -> each.replies().get(0)).toList() : List.of();
         }
 
         @Override

@@ -1,0 +1,100 @@
+package io.tenure.api.redis.script;
+
+import com.google.protobuf.ByteString;
+import io.tenure.api.redis.resp.Reply;
+import io.tenure.api.redis.resp.Request;
+import io.tenure.api.redis.script.ScriptEngine.Predicted;
+import io.tenure.kv.txn.OptimisticTransaction;
+import io.tenure.protocol.proto.ScriptCall;
+import io.tenure.protocol.proto.ScriptRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Runs several scripts of a round with one round trip to the worker, because a round trip takes far longer than a command. It runs the
+ * calls that the engine predicts, and sends their replies along with the scripts. If a script makes other calls, it undoes the whole batch.
+ * Script thread only.
+ */
+final class BatchExecution {
+    /** Their calls write too few keys to need a format upgrade. */
+    private static final int SCRIPTS_MAX = 64;
+
+    /** A batch must fit a pipe's buffer, because the node reads no reply before it has sent all of it. */
+    private static final int BYTES_MAX = 16 << 10;
+
+    /** What the lengths in a script or a call take, roughly. */
+    private static final int FRAMING_BYTES = 40;
+
+    private final ScriptEngine engine;
+    private final ScriptLimits limits;
+    private final RoundKeys keys;
+    private final OptimisticTransaction transaction;
+    private long bytes;
+
+    /** After one wrong prediction, the rest of the round runs without any. */
+    private boolean hasFailed;
+
+    BatchExecution(ScriptEngine engine, ScriptLimits limits, RoundKeys keys) {
+        this.engine = engine;
+        this.limits = limits;
+        this.keys = keys;
+        transaction = keys.transaction();
+    }
+
+    /** Returns what the scripts of the first submissions have returned, perhaps of none. The others have had no effect. */
+    List<ByteString> run(List<Submission> submissions, Predicate<Submission> isLate) {
+        if (hasFailed || submissions.size() < 2) {
+            return List.of();
+        }
+        String owner = submissions.get(0).caller.identity().toString();
+        List<Predicted> batch = new ArrayList<>();
+        bytes = 0;
+        transaction.begin();
+        for (Submission submission : submissions.subList(0, Math.min(submissions.size(), SCRIPTS_MAX))) {
+            transaction.begin();
+            Predicted predicted = isLate.test(submission) ? null : callInAdvance(owner, submission);
+            if (predicted == null) {
+                transaction.rollBack(false);
+                break;
+            }
+            transaction.keep();
+            batch.add(predicted);
+        }
+        List<ByteString> values = batch.isEmpty() ? List.of() : engine.runBatch(owner, batch);
+        hasFailed = values.size() < batch.size();
+        if (hasFailed) {
+            transaction.rollBack(false);
+        } else {
+            transaction.keep();
+        }
+        return values;
+    }
+
+    /** Returns null if the submission cannot join the batch. */
+    private Predicted callInAdvance(String owner, Submission submission) {
+        ScriptRequest request = submission.request;
+        if (request.getPartsCount() != 1 || !request.getParts(0).hasScript() || request.getWatchedCount() > 0) {
+            return null;
+        }
+        ScriptCall script = request.getParts(0).getScript();
+        bytes += FRAMING_BYTES + script.getSerializedSize();
+        List<Request> calls = bytes > BYTES_MAX ? null : engine.predictCalls(owner, script);
+        if (calls == null) {
+            return null;
+        }
+        CallExecution execution = new CallExecution(submission.commands.open(submission.caller, script), keys, limits);
+        List<ByteString> replies = new ArrayList<>();
+        for (Request call : calls) {
+            Reply reply = execution.callInAdvance(call);
+            if (reply == null || reply.heldBytes() > BYTES_MAX) {
+                return null;
+            }
+            ByteString encoded = ScriptValues.encode(reply);
+            replies.add(encoded);
+            bytes += FRAMING_BYTES + encoded.size();
+            call.from(0).forEach(word -> bytes += word.size());
+        }
+        return bytes > BYTES_MAX ? null : new Predicted(script, calls, replies);
+    }
+}
