@@ -488,7 +488,9 @@ public final class RequestLogic {
 
     private void done(long now, Attempt attempt, ClientReply reply) {
         Operation operation = attempt.operation();
-        if (operation.kind == OperationCase.TRANSFER && reply.getLeaderId() != reply.getNodeId()) {
+        boolean mayOutlastLeadership =
+                operation.kind == OperationCase.TRANSFER || operation.kind == OperationCase.SCRIPT;
+        if (mayOutlastLeadership && reply.getLeaderId() != reply.getNodeId()) {
             delivery.search.refused(now, attempt.node(), reply);
         } else if (operation.kind != OperationCase.STATUS && !operation.isLocal()) {
             delivery.search.leads(attempt.node(), reply.getTerm());

@@ -7,6 +7,7 @@ import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,26 @@ final class ScriptHandOverTest {
         logic.script(DEADLINE_NANOS / 2, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
         sent(first.connection());
         assertThat(runUntilAScriptEnds()).isEqualTo(DEADLINE_NANOS);
+    }
+
+    @Test
+    void aFormerLeaderThatFinishesAScriptIsSentNoMore() {
+        logic.useMembers(0, Map.of(0, "a:1"));
+        Action.Send first = sent(connect(true));
+        logic.useMembers(1, Map.of(0, "a:1", 1, "b:1"));
+        logic.reply(
+                1,
+                first.connection(),
+                ClientReply.newBuilder()
+                        .setId(first.request().getId())
+                        .setOutcome(Outcome.DONE)
+                        .setTerm(2)
+                        .setLeaderId(1)
+                        .build());
+        logic.script(2, ScriptRequest.getDefaultInstance(), DEADLINE_NANOS);
+        assertThat(logic.takeActions())
+                .noneMatch(action ->
+                        action instanceof Action.Send send && send.request().hasScript());
     }
 
     /** The node stays silent. Returns the time. */

@@ -28,6 +28,9 @@ public final class RedisPort {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private Listener listener;
 
+    /** How many scripts that other nodes have handed over are in flight. */
+    private int scriptsOfOtherNodes;
+
     /** Creates a port that does not listen yet. */
     public RedisPort(PortState state) {
         this.state = state;
@@ -55,10 +58,15 @@ public final class RedisPort {
     /** Lets other nodes hand scripts to this one, if it runs scripts. Call it on one port, before the client port opens. */
     public void acceptScriptsOfOtherNodes(Wakeable gatewayStage) {
         if (state.node().scriptRunner() != null) {
-            state.node()
-                    .gateway()
-                    .runScriptsWith((caller, request, onReply) ->
-                            state.runForOtherNode(caller, request, onReply.andThen(reply -> gatewayStage.wake())));
+            state.node().gateway().runScriptsWith((caller, request, onReply) -> {
+                scriptsOfOtherNodes++;
+                state.runForOtherNode(caller, request, reply -> {
+                    onReply.accept(reply);
+                    gatewayStage.wake();
+                    scriptsOfOtherNodes--;
+                    completeIfDrained();
+                });
+            });
         }
     }
 
@@ -76,7 +84,8 @@ public final class RedisPort {
 
     /**
      * Starts no more commands, and closes each connection once it has its replies. Otherwise a client would send a command again, and
-     * an INCR would count twice. The future completes when all connections are closed. Any thread.
+     * an INCR would count twice. The future completes when all connections are closed, and all scripts that other nodes have
+     * handed over have their replies. Any thread.
      */
     public CompletableFuture<Void> drain() {
         network.loop().execute(() -> {
@@ -88,7 +97,7 @@ public final class RedisPort {
     }
 
     private void completeIfDrained() {
-        if (state.isDraining && connections.isEmpty()) {
+        if (state.isDraining && connections.isEmpty() && scriptsOfOtherNodes == 0) {
             drained.complete(null);
         }
     }

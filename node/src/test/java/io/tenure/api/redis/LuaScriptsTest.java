@@ -17,6 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -217,19 +219,59 @@ final class LuaScriptsTest {
     }
 
     @Test
+    void aLeaderThatStopsFinishesTheScriptsOfItsFollowers() throws Exception {
+        int leader = cluster.leader();
+        AtomicBoolean hasStopped = new AtomicBoolean();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<String> replies = new ArrayList<>();
+        long sentBefore = scriptsSentToLeader();
+        try {
+            List<Future<List<String>>> jobs = IntStream.range(0, 16)
+                    .mapToObj(number ->
+                            threads.submit(() -> countAt((leader + 1 + number % 2) % 3, any -> hasStopped.get())))
+                    .toList();
+            ClusterWithPorts.await("a hot key", () -> scriptsSentToLeader() > sentBefore + 50);
+            cluster.stop(leader);
+            hasStopped.set(true);
+            for (Future<List<String>> job : jobs) {
+                replies.addAll(job.get());
+            }
+            cluster.start(leader);
+        } finally {
+            hasStopped.set(true);
+            threads.shutdownNow();
+        }
+        assertThat(replies).filteredOn(reply -> !reply.startsWith(":")).isEmpty();
+        play(client, "GET hot | \"" + replies.size() + '"');
+    }
+
+    private static long scriptsSentToLeader() throws IOException {
+        long sent = 0;
+        for (int node = 0; node < 3; node++) {
+            try (RespClient asking = new RespClient(cluster.redisPort(node))) {
+                sent += Long.parseLong(asking.call("INFO").replaceFirst("(?s).*scripts_sent_to_leader:(\\d+).*", "$1"));
+            }
+        }
+        return sent;
+    }
+
+    /** Runs the rate limiter's script until the number of replies is enough, and returns them. */
+    private static List<String> countAt(int node, IntPredicate isEnough) throws IOException {
+        List<String> replies = new ArrayList<>();
+        try (RespClient own = new RespClient(cluster.redisPort(node))) {
+            while (!isEnough.test(replies.size())) {
+                replies.add(own.call("EVAL", LIMITER, "1", "hot"));
+            }
+        }
+        return replies;
+    }
+
+    @Test
     void scriptsOnOneHotKeyAtAllNodesCountExactly() throws Exception {
         int clients = 12;
         int calls = 20;
         List<Callable<List<String>>> jobs = IntStream.range(0, clients)
-                .<Callable<List<String>>>mapToObj(number -> () -> {
-                    List<String> replies = new ArrayList<>();
-                    try (RespClient own = new RespClient(cluster.redisPort(number % 3))) {
-                        while (replies.size() < calls) {
-                            replies.add(own.call("EVAL", LIMITER, "1", "hot"));
-                        }
-                    }
-                    return replies;
-                })
+                .<Callable<List<String>>>mapToObj(number -> () -> countAt(number % 3, replied -> replied == calls))
                 .toList();
         List<String> replies = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(clients);
