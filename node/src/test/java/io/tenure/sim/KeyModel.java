@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.StepReply;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.raft.Entry;
+import io.tenure.storage.entry.SessionTag;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -50,16 +51,18 @@ final class KeyModel {
                 return;
             } else if (!verb.equals("TXN") && !verb.equals("NO-OP")) {
                 ByteString key = unescape(words.remove());
-                KeyVersion after = after(verb, words, at(key, index), index);
+                KeyVersion before = at(key, index);
+                KeyVersion after = after(verb, words, before, index);
                 versions.computeIfAbsent(key, unused -> new TreeMap<>()).put(index, after);
                 if (!verb.equals("EXPIRE")) {
+                    boolean isOfClient = entry.session() != SessionTag.LEADER && entry.session() != Entry.NO_SESSION;
                     changes.computeIfAbsent(index, unused -> new ArrayList<>())
-                            .add(state(
-                                    key,
-                                    after.toBuilder()
-                                            .setRevision(index)
-                                            .clearDeadlineMillis()
-                                            .build()));
+                            .add(KeyState.newBuilder()
+                                    .setKey(key)
+                                    .setVersion(
+                                            after.toBuilder().setRevision(index).clearDeadlineMillis())
+                                    .setExpired(verb.equals("DEL") && before.getDeadlineMillis() != 0 && !isOfClient)
+                                    .build());
                 }
             }
         }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * One watcher is told each change of its keys once and in order, and whole transactions. Whenever it is told that it is complete, after a
@@ -56,7 +57,7 @@ final class WatchTellsAll extends Invariant {
         } else {
             List<KeyState> expected = committed.model().changes(span, index, told.index());
             require(
-                    told.changes().equals(expected),
+                    matches(told.changes(), expected),
                     "from {} to {} it was told {}, not {}",
                     index,
                     told.index(),
@@ -64,6 +65,17 @@ final class WatchTellsAll extends Invariant {
                     expected);
         }
         index = told.index();
+    }
+
+    /** A node that has lost power may report an expiry as a plain deletion, but no node may do the opposite. */
+    private static boolean matches(List<KeyState> told, List<KeyState> expected) {
+        return told.size() == expected.size()
+                && IntStream.range(0, told.size())
+                        .allMatch(i -> told.get(i).equals(expected.get(i))
+                                || told.get(i)
+                                        .equals(expected.get(i).toBuilder()
+                                                .clearExpired()
+                                                .build()));
     }
 
     private Map<ByteString, ByteString> stateAt(long at) {
