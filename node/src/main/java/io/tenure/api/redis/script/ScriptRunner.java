@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  * Admits the scripts of one node, and decides whether each runs here or at the leader. Confined to the network thread.
  *
  * <p>A commit from here has a request ID, so the next leader can tell its outcome. The outcome of a script that was handed over is lost
- * with its leader. So only scripts on hot keys are handed over, which would starve here.
+ * with its leader. So a script is handed over only if it is starving here, or if its key is hot.
  */
 public final class ScriptRunner {
-    /** A key is hot if one script has had this many conflicts. Two or three clients that share a key rarely cause so many. */
-    static final int CONFLICTS_OF_HOT_KEY = 4;
+    /** A script that has had this many conflicts is starving. A few clients that share a key rarely cause so many. */
+    static final int CONFLICTS_MAX = 8;
 
     /**
      * What scripts need of their node.
@@ -63,7 +63,7 @@ public final class ScriptRunner {
         Submission submission = admit(caller, request, commands, onReply);
         if (submission != null) {
             submission.mayBeHandedOver = mayBeHandedOver;
-            route(submission);
+            route(submission, false);
         }
     }
 
@@ -117,9 +117,9 @@ public final class ScriptRunner {
         return Math.min(node.limits().timeoutMillis(), Integer.toUnsignedLong(request.getTimeoutMillis()));
     }
 
-    private void route(Submission submission) {
+    private void route(Submission submission, boolean isStarving) {
         if (submission.mayBeHandedOver
-                && hotKeys.containsAny(submission.keys, clock.nowNanos())
+                && (isStarving || hotKeys.containsAny(submission.keys, clock.nowNanos()))
                 && !node.cluster().leads()) {
             handOver(submission);
         } else {
@@ -130,12 +130,10 @@ public final class ScriptRunner {
     /** Far from the leader, a script has time for fewer attempts. It keeps about two thirds of its time for the leader. */
     private void afterConflict(Submission submission, List<ByteString> changed) {
         submission.conflicts++;
+        submission.lastChangedKeys = changed;
         boolean isShortOfTime =
                 clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
-        if (submission.conflicts >= CONFLICTS_OF_HOT_KEY || isShortOfTime) {
-            changed.forEach(key -> hotKeys.add(key, clock.nowNanos()));
-        }
-        route(submission);
+        route(submission, submission.conflicts >= CONFLICTS_MAX || isShortOfTime);
     }
 
     private void handOver(Submission submission) {
@@ -157,6 +155,7 @@ public final class ScriptRunner {
                     ? Submission.failure(failed, true)
                     : ((Result.Scripted) result).reply();
             if (reply.getSharedCommit()) {
+                submission.lastChangedKeys.forEach(key -> hotKeys.add(key, clock.nowNanos()));
                 hotKeys.renew(submission.keys, clock.nowNanos());
             }
             submission.reply(reply);

@@ -33,6 +33,9 @@ final class Submission {
     boolean mayBeHandedOver;
     int conflicts;
 
+    /** The keys that are known to have caused its last conflict. */
+    List<ByteString> lastChangedKeys = List.of();
+
     /** Whether a commit with its effects is in flight. */
     boolean isCommitting;
 

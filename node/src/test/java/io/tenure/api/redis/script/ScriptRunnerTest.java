@@ -173,15 +173,15 @@ final class ScriptRunnerTest {
 
     @Test
     void aScriptNeverRunsAgainAfterAnUnknownHandOver() throws Exception {
-        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         answer(next(), UNKNOWN);
         assertThat(outcomeOf(reply)).isEqualTo(Outcome.UNKNOWN);
-        assertThat(runs).hasValue(ScriptRunner.CONFLICTS_OF_HOT_KEY);
+        assertThat(runs).hasValue(ScriptRunner.CONFLICTS_MAX);
     }
 
     @Test
     void aScriptThatTheLeaderRefusesIsRetriedOnlyLocally() throws Exception {
-        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
         Sent handOver = next();
         assertThat(handOver.transaction).isNull();
         answer(handOver, new Result.Failed(Result.Failure.INVALID, 0, 1, "does not run scripts", null));
@@ -193,9 +193,9 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aFollowerCommitsUnderItsOwnRequestIdUnlessTheKeyIsHot() throws Exception {
+    void aFollowerCommitsUnderItsOwnRequestIdUnlessItsScriptIsStarving() throws Exception {
         for (int script = 0; script < 2; script++) {
-            CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY - 1);
+            CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX - 1);
             serveRead();
             answer(next(), judged(true));
             assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
@@ -203,9 +203,30 @@ final class ScriptRunnerTest {
     }
 
     @Test
-    void aKeyStaysHotWhileScriptsShareCommitsAtTheLeader() throws Exception {
-        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_OF_HOT_KEY);
-        for (boolean shares : List.of(true, false)) {
+    void oneStarvingScriptDoesNotMakeItsKeyHot() throws Exception {
+        CompletableFuture<ScriptReply> starving = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
+        assertThat(next().transaction).isNull();
+        CompletableFuture<ScriptReply> reader = submit(Identity.ROOT, "k");
+        serveRead();
+        assertThat(outcomeOf(reader)).isEqualTo(Outcome.DONE);
+        assertThat(starving).isNotDone();
+    }
+
+    @Test
+    void aScriptThatIsShortOfTimeIsHandedOverAfterOneConflict() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(0);
+        serveRead();
+        Sent commit = next();
+        nowNanos.set(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS / 2));
+        answer(commit, judged(false));
+        assertThat(next().transaction).isNull();
+        assertThat(reply).isNotDone();
+    }
+
+    @Test
+    void aKeyIsHotOnlyWhileScriptsShareCommitsAtTheLeader() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
+        for (boolean shares : List.of(true, true, false)) {
             Sent handOver = next();
             assertThat(handOver.transaction).isNull();
             nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
