@@ -25,6 +25,9 @@ import java.util.TreeMap;
  * effect, on the condition that each key that a step has read is unchanged. One thread at a time.
  */
 public final class OptimisticTransaction extends KeySource {
+    /** Each key needs up to two conditions. The limit counts absent keys the same, so that it does not depend on the data. */
+    public static final int READ_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
+
     /**
      * Time stands still at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The commit sends TTLs, so
      * they count from the leader's cluster time.
@@ -66,7 +69,7 @@ public final class OptimisticTransaction extends KeySource {
     /** For each open savepoint, the innermost last: the copies as they were before their first change, or null for none. */
     private final List<Map<ByteString, Copy>> savepoints = new ArrayList<>();
 
-    private int conditions;
+    private int validatedKeys;
     private int steps;
     private long writtenBytes;
     private long wireBytes;
@@ -175,7 +178,7 @@ public final class OptimisticTransaction extends KeySource {
         if (copy != null) {
             int ownSteps = copy.isWritten ? 1 : 0;
             long valueBytes = copy.hasNewValue() ? copy.state.written.size() : 0;
-            conditions += sign * copy.conditions();
+            validatedKeys += copy.isValidated ? sign : 0;
             steps += sign * ownSteps;
             writtenBytes += sign * ((long) ownSteps * key.size() + valueBytes);
             wireBytes += sign * ((long) (copy.conditions() + ownSteps) * (key.size() + FRAMING_BYTES) + valueBytes);
@@ -204,8 +207,8 @@ public final class OptimisticTransaction extends KeySource {
 
     /** Returns which limit the commit would exceed, or null if it would exceed none. */
     public String excess(int writtenKeysMax) {
-        if (conditions > Limits.KEYS_A_REQUEST_MAX) {
-            return "reads more than " + Limits.KEYS_A_REQUEST_MAX / 2 + " keys";
+        if (validatedKeys > READ_KEYS_MAX) {
+            return "reads more than " + READ_KEYS_MAX + " keys";
         }
         if (steps > writtenKeysMax) {
             return "writes more than " + writtenKeysMax + " keys";

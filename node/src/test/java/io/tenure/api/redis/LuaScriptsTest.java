@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -143,6 +144,19 @@ final class LuaScriptsTest {
     }
 
     @Test
+    void aMultiThatReadsTooManyKeysIsRefusedWholeEvenIfTheyAreAbsent() throws IOException {
+        String keys = IntStream.range(0, 500).mapToObj(number -> "k" + number).collect(Collectors.joining(" "));
+        play(client, """
+                MULTI | +OK
+                EVAL "return redis.call('exists', unpack(KEYS))" 500 %s | +QUEUED
+                SET written 1 | +QUEUED
+                EVAL "return redis.call('incr', KEYS[1])" 1 another | +QUEUED
+                EXEC | -ERR the transaction reads more than 500 keys; split it
+                EXISTS written another | :0
+                """.formatted(keys));
+    }
+
+    @Test
     void onlyAScriptThatCommitsPublishes() throws IOException {
         try (RespClient subscriber = new RespClient(cluster.redisPort(cluster.follower()))) {
             subscriber.call("SUBSCRIBE", "news");
@@ -170,6 +184,10 @@ final class LuaScriptsTest {
                     EVAL "return redis.call('del', 'lock')" 0 | -NOPERM Lua scripts are turned off<text>
                     SCRIPT LOAD "return 1" | -NOPERM Lua scripts are turned off<text>
                     SCRIPT KILL | -NOTBUSY <text>
+                    MULTI | +OK
+                    DEL lock | +QUEUED
+                    EVAL "return 1" 0 | +QUEUED
+                    EXEC | -NOPERM Lua scripts are turned off<text>
                     EVAL "%s" 1 lock you | :0
                     EVALSHA %s 1 lock me | :1
                     """.formatted(release, digest));

@@ -57,7 +57,18 @@ final class Exec implements Task.Unfinished {
                     : new Plan(conditions, steps, needsTime, this::succeed, heldBytes, mayChangeState, messages);
         }
         Queued next = commands.get(tasks.size());
-        Task task = planInDraft(next);
+        Task task;
+        try {
+            task = planInDraft(next);
+        } catch (CommandException e) {
+            task = Plan.of(e.reply());
+            // As in Redis, a command whose arguments are wrong fails alone, but one that is not allowed fails the
+            // transaction.
+            if (next.command.keys().equals(Command.Keys.OF_SCRIPT)
+                    && e.getMessage().startsWith(Scripts.REFUSED)) {
+                return task;
+            }
+        }
         tasks.add(task);
         mayChangeState |= next.command.mayChangeState();
         if (task instanceof ScriptJob) {
@@ -79,7 +90,6 @@ final class Exec implements Task.Unfinished {
                 : Plan.of(new Reply.Failure("ERR a transaction of more than " + Limits.STEPS_MAX + " steps; split it"));
     }
 
-    /** As in Redis, a command whose arguments are wrong fails alone. */
     private Task planInDraft(Queued each) {
         ClientState state = session.state;
         session.state = draft;
@@ -88,8 +98,6 @@ final class Exec implements Task.Unfinished {
                 throw CommandException.afterFailedSelect();
             }
             return each.command.handler().plan(session, each.request);
-        } catch (CommandException e) {
-            return Plan.of(e.reply());
         } finally {
             session.state = state;
         }

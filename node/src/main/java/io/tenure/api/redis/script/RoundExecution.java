@@ -170,7 +170,7 @@ final class RoundExecution {
 
     /** As in Redis, a script that ends with an error keeps its writes. One that is aborted does not. */
     private ScriptResult runScript(Submission submission, ScriptCall script)
-            throws ReadFailedException, RoundFullException {
+            throws ReadFailedException, RoundFullException, ScriptAbortedException {
         CallExecution calls = new CallExecution(submission.commands.open(submission.caller, script), keys, limits);
         transaction.begin();
         ByteString value = null;
@@ -194,6 +194,9 @@ final class RoundExecution {
         transaction.rollBack(true);
         if (calls.excess != null) {
             requireOwnRound();
+            if (submission.request.getPartsCount() > 1) {
+                throw calls.excess; // The limit is that of the whole MULTI, so none of it may commit.
+            }
         }
         wasAborted = true;
         return ScriptResult.newBuilder()

@@ -2,6 +2,7 @@ package io.tenure.api.redis.script;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result;
+import io.tenure.kv.txn.OptimisticTransaction;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScriptReply;
@@ -15,10 +16,13 @@ import java.util.function.Consumer;
 
 /** A script, or a MULTI with scripts, from its arrival until its reply. Only the network thread changes it. */
 final class Submission {
-    /** As many keys as one commit can validate. */
-    static final int KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
+    static final int KEYS_MAX = OptimisticTransaction.READ_KEYS_MAX;
 
     static final ScriptReply WAITED_TOO_LONG = failure(Outcome.BUSY, "the script has waited too long for its turn");
+
+    private static final ScriptReply READS_TIMED_OUT = failure(
+            Outcome.OUTCOME_UNSPECIFIED,
+            "the script ran out of time while it read its keys, and had no effect. Each key that is not in KEYS costs a round trip");
 
     final Caller caller;
     final ScriptRequest request;
@@ -114,8 +118,8 @@ final class Submission {
 
     /** The reply for a request that has failed. One that only reads has had no effect, whatever became of it. */
     static ScriptReply failure(Result.Failed failed, boolean mayHaveWritten) {
-        if (failed.failure() == Result.Failure.UNKNOWN && mayHaveWritten) {
-            return failure(Outcome.UNKNOWN, failed.reason());
+        if (failed.failure() == Result.Failure.UNKNOWN) {
+            return mayHaveWritten ? failure(Outcome.UNKNOWN, failed.reason()) : READS_TIMED_OUT;
         }
         Outcome outcome = switch (failed.refusal()) {
             case DENIED, DISK_FULL, BUSY, NOT_LEADER -> failed.refusal();
