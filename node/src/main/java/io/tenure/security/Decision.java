@@ -60,7 +60,8 @@ final class Decision implements Needs.Visitor {
                             : "users can be managed only over TLS, with the root certificate or as an admin; see docs/security.md";
                 case MONITOR -> who() + " may not do this; it needs the monitor role";
                 case SCRIPTS ->
-                    who() + " may not run Lua scripts; an administrator can allow that with \"kv user set --scripts\"";
+                    who()
+                            + " may not run Lua scripts; an administrator can repeat all of its rights with \"kv user set\", and add --scripts";
                 default -> who() + " may not do this; it needs the admin role or the root certificate";
             };
         }

@@ -109,7 +109,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
             });
         } catch (IOException e) {
             String why = whyEnded(running, e);
-            log.warn("a script of {} {}; it had no effect", owner, why);
+            log.warn("a script {}; it had no effect (caller: {})", why, owner);
             throw new ScriptAbortedException(why);
         } catch (RuntimeException | Error e) {
             running.stop(); // It waits for the reply to a call.

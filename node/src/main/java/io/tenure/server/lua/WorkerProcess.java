@@ -198,7 +198,9 @@ final class WorkerProcess {
     private void logLine(String owner) throws IOException {
         String text = new String(WorkerProtocol.readBytes(in, WorkerProtocol.LOG_BYTES_MAX), StandardCharsets.UTF_8);
         LOGGER.debug(
-                "a script of {} has logged: {}", owner, Tokens.redact(OneLine.of(text, WorkerProtocol.LOG_BYTES_MAX)));
+                "a script has logged (caller: {}): {}",
+                owner,
+                Tokens.redact(OneLine.of(text, WorkerProtocol.LOG_BYTES_MAX)));
     }
 
     boolean isUsable() {

@@ -104,7 +104,7 @@ public final class Commands {
         }
         if (command == null) {
             return new CommandException("ERR unknown command '" + request.shown(0)
-                    + "'; Tenure stores only strings, and COMMAND LIST shows the supported commands");
+                    + "'; Tenure supports only some commands, all on strings, and COMMAND LIST shows them");
         }
         if (!command.takes(request)) {
             return CommandException.wrongCount(command.name());

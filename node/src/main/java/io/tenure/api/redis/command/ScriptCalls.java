@@ -62,7 +62,7 @@ final class ScriptCalls implements ScriptCommands {
         Command command = session.port().commands().named(request.word(0));
         if (command == null) {
             throw new CommandException("ERR Unknown Redis command called from script: '" + request.shown(0)
-                    + "'; Tenure stores only strings");
+                    + "'; Tenure supports only some commands, all on strings");
         }
         if (!command.takes(request)) {
             throw new CommandException("ERR Wrong number of args calling Redis command from script");
