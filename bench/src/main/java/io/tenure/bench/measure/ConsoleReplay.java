@@ -23,9 +23,9 @@ final class ConsoleReplay implements AutoCloseable {
     private static final List<Poll> KEYS = List.of(
             new Poll("/whoami", 10_000),
             new Poll("/cluster", 2_000),
-            new Poll("/keys?limit=50&keysOnly", 1_000),
-            new Poll("/keys?limit=50", 1_000),
-            new Poll("/ttl?key=open", 1_000));
+            new Poll("/keys?limit=50&keysOnly", 2_000),
+            new Poll("/keys?limit=50", 2_000),
+            new Poll("/ttl?key=open", 2_000));
 
     private final ScheduledExecutorService threads;
     private final List<Future<?>> polls = new ArrayList<>();

@@ -7,7 +7,7 @@ import { usePoll } from "../poll.js";
 import { DeleteDialog, TtlDialog } from "./changes.js";
 import { Editor } from "./editor.js";
 import { KeyHistory } from "./history.js";
-import { NO_REVISION, keyLoader } from "./store.js";
+import { NO_REVISION, RELOAD_MILLIS, keyLoader } from "./store.js";
 import { KeyName, Value, download } from "./value.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
@@ -23,7 +23,7 @@ export function KeyDetails({ name, mayWrite, closeLink }) {
   const [saves, setSaves] = useState(0);
   // A new loader knows no value, so the user's own change shows at once, however large it is.
   const load = useMemo(() => keyLoader(name), [name, saves]);
-  const state = usePoll(load, 1000, name);
+  const state = usePoll(load, RELOAD_MILLIS, name);
   const [tab, setTab] = useState("value");
   // A dialog keeps the state that the user saw when opening it, which is what the revision check compares.
   const [dialog, setDialog] = useState(/** @type {{Form: Function, seen: KeyState} | undefined} */ (undefined));

@@ -4,7 +4,7 @@ import { Empty, Notice, Panel } from "../parts/basics.js";
 import { Loaded } from "../parts/loaded.js";
 import { usePoll } from "../poll.js";
 import { toEscaped } from "./bytes.js";
-import { NO_REVISION, pageLoader, previousStart } from "./store.js";
+import { NO_REVISION, RELOAD_MILLIS, pageLoader, previousStart } from "./store.js";
 import { KeyName, previewOf } from "./value.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
@@ -15,7 +15,7 @@ export function KeyList({ prefix, start, selected, linkWith }) {
   const [isLive, setLive] = useState(true);
   const [pagingError, setPagingError] = useState(/** @type {Error | undefined} */ (undefined));
   const load = useMemo(() => pageLoader(prefix, start), [prefix, start]);
-  const page = usePoll(load, isLive ? 1000 : Infinity, load);
+  const page = usePoll(load, isLive ? RELOAD_MILLIS : Infinity, load);
   const { rows = [], remaining = 0 } = page.data ?? {};
 
   /** @param {Bytes | undefined} newStart */

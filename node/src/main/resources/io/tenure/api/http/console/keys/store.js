@@ -8,6 +8,9 @@ import { fromJson, toUrl } from "./bytes.js";
 /** @typedef {{rows: Row[], remaining: number}} Page `remaining` counts the keys of this page and all later pages. */
 /** @typedef {{version?: Version, revision: number, ttlMillis?: number | null}} KeyState An absent key has no version. */
 
+/** The pause between two loads of a page or a key. Each load reads through the leader, which slows its writes a little. */
+export const RELOAD_MILLIS = 2000;
+
 const PAGE_KEYS = 50;
 const PREVIEW_BYTES = 200;
 
