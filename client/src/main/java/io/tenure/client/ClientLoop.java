@@ -254,8 +254,9 @@ final class ClientLoop implements RequestDriver.Owner {
         for (Call<?> call = inbox.poll(); call != null; call = inbox.poll()) {
             calls.put(call.start(logic, now()), call);
         }
+        long now = now(); // All of these calls were made before this turn.
         for (Call<?> call = ownInbox.poll(); call != null; call = ownInbox.poll()) {
-            calls.put(call.start(logic, now()), call);
+            calls.put(call.start(logic, now), call);
         }
         onInput();
     }

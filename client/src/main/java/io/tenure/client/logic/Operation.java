@@ -120,9 +120,12 @@ final class Operation {
     String lastCause;
     Outcome lastRefusal = Outcome.OUTCOME_UNSPECIFIED;
 
+    // Only Timers changes these.
+    boolean hasTimer;
     long timerNanos;
-    /** Place in {@link Timers}, -1 if none. */
-    int timerSlot = -1;
+    Timers.SortedList timerList;
+    Operation previousTimer;
+    Operation nextTimer;
 
     Operation(
             long id,
@@ -216,6 +219,12 @@ final class Operation {
     /** Whether an attempt may take as long as the operation. */
     boolean isPatient() {
         return kind == OperationCase.STATUS || kind == OperationCase.TRANSFER || script != null;
+    }
+
+    /** Every operation passes through sets, and the JVM is slow to give an object its identity hash. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(id);
     }
 
     void note(int node, long term, String cause) {

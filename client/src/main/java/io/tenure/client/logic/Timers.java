@@ -2,82 +2,97 @@ package io.tenure.client.logic;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
-/** Operations by the time at which they need attention: a binary heap in which each knows its slot. */
+/**
+ * Operations by the time at which they need attention. Most deadlines are set in the order in which they are due, and so are most
+ * timeouts of attempts. Each of the two therefore has a linked list, in which a timer costs constant time. The others go to a tree.
+ */
 final class Timers {
-    private final List<Operation> heap = new ArrayList<>();
+    private final SortedList deadlines = new SortedList();
+    private final SortedList attempts = new SortedList();
+    private final TreeSet<Operation> outOfOrder = new TreeSet<>(Timers::compare);
+
+    /** The list of timers that were added in the order in which they are due. */
+    static final class SortedList {
+        private Operation first;
+        private Operation last;
+
+        private boolean offer(Operation operation) {
+            if (last == null) {
+                first = operation;
+            } else if (compare(last, operation) < 0) {
+                last.nextTimer = operation;
+            } else {
+                return false;
+            }
+            operation.previousTimer = last;
+            operation.timerList = this;
+            last = operation;
+            return true;
+        }
+
+        private void remove(Operation operation) {
+            if (operation == first) {
+                first = operation.nextTimer;
+            } else {
+                operation.previousTimer.nextTimer = operation.nextTimer;
+            }
+            if (operation == last) {
+                last = operation.previousTimer;
+            } else {
+                operation.nextTimer.previousTimer = operation.previousTimer;
+            }
+            operation.previousTimer = null;
+            operation.nextTimer = null;
+            operation.timerList = null;
+        }
+    }
 
     /** Sets or moves the operation's only timer. */
     void set(Operation operation, long atNanos) {
-        if (operation.timerSlot >= 0 && operation.timerNanos == atNanos) {
+        if (operation.hasTimer && operation.timerNanos == atNanos) {
             return;
         }
+        remove(operation);
+        operation.hasTimer = true;
         operation.timerNanos = atNanos;
-        if (operation.timerSlot < 0) {
-            operation.timerSlot = heap.size();
-            heap.add(operation);
+        if (!(atNanos == operation.deadlineNanos ? deadlines : attempts).offer(operation)) {
+            outOfOrder.add(operation);
         }
-        siftDown(siftUp(operation.timerSlot));
     }
 
     void remove(Operation operation) {
-        int slot = operation.timerSlot;
-        if (slot < 0) {
-            return;
+        if (operation.timerList != null) {
+            operation.timerList.remove(operation);
+        } else if (operation.hasTimer) {
+            outOfOrder.remove(operation);
         }
-        operation.timerSlot = -1;
-        Operation last = heap.remove(heap.size() - 1);
-        if (last != operation) {
-            place(last, slot);
-            siftDown(siftUp(slot));
-        }
+        operation.hasTimer = false;
     }
 
     /** The operation whose time comes first, or null. */
     Operation first() {
-        return heap.isEmpty() ? null : heap.get(0);
+        return earlier(earlier(deadlines.first, attempts.first), outOfOrder.isEmpty() ? null : outOfOrder.first());
     }
 
     /** Returns a copy of all operations, in no particular order. */
     List<Operation> all() {
-        return List.copyOf(heap);
-    }
-
-    private int siftUp(int from) {
-        int slot = from;
-        Operation moved = heap.get(slot);
-        while (slot > 0 && isBefore(moved, heap.get((slot - 1) / 2))) {
-            place(heap.get((slot - 1) / 2), slot);
-            slot = (slot - 1) / 2;
-        }
-        place(moved, slot);
-        return slot;
-    }
-
-    private void siftDown(int from) {
-        int slot = from;
-        Operation moved = heap.get(slot);
-        while (2 * slot + 1 < heap.size()) {
-            int child = 2 * slot + 1;
-            if (child + 1 < heap.size() && isBefore(heap.get(child + 1), heap.get(child))) {
-                child++;
+        List<Operation> all = new ArrayList<>(outOfOrder);
+        for (SortedList list : List.of(deadlines, attempts)) {
+            for (Operation each = list.first; each != null; each = each.nextTimer) {
+                all.add(each);
             }
-            if (!isBefore(heap.get(child), moved)) {
-                break;
-            }
-            place(heap.get(child), slot);
-            slot = child;
         }
-        place(moved, slot);
+        return all;
     }
 
-    private void place(Operation operation, int slot) {
-        heap.set(slot, operation);
-        operation.timerSlot = slot;
+    private static Operation earlier(Operation a, Operation b) {
+        return a == null || (b != null && compare(b, a) < 0) ? b : a;
     }
 
-    /** Equal times go by age, so that the order never depends on the heap's history. */
-    private static boolean isBefore(Operation a, Operation b) {
-        return a.timerNanos != b.timerNanos ? a.timerNanos < b.timerNanos : a.id < b.id;
+    /** Equal times go by age, so that the order never depends on where a timer is kept. */
+    private static int compare(Operation a, Operation b) {
+        return a.timerNanos != b.timerNanos ? Long.compare(a.timerNanos, b.timerNanos) : Long.compare(a.id, b.id);
     }
 }
