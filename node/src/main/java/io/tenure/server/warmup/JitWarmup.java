@@ -1,10 +1,12 @@
 package io.tenure.server.warmup;
 
 import io.tenure.raft.Parameters;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import javax.management.JMException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ public final class JitWarmup {
     /** Plays the first, on a thread of their own, which ends with the last one. */
     public static JitWarmup begin(Parameters parameters) {
         JitWarmup warmup = new JitWarmup(parameters);
+        warmup.stage.execute(JitWarmup::directCompiler);
         warmup.stage.execute(warmup::play);
         return warmup;
     }
@@ -46,6 +49,16 @@ public final class JitWarmup {
     /** The node has read its folder. The others wait for that, or a long start would see them all over before anything is served. */
     public void onStarted() {
         started.complete(null);
+    }
+
+    private static void directCompiler() {
+        try {
+            LOGGER.debug("JIT compiler: {}", CompilerDirectives.add());
+        } catch (IOException | JMException | RuntimeException e) {
+            LOGGER.info(
+                    "this JVM took no compiler directives, so the node may be slower in its first minute: {}",
+                    e.toString());
+        }
     }
 
     private void play() {

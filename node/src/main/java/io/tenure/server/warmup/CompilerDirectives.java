@@ -1,0 +1,37 @@
+package io.tenure.server.warmup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/**
+ * Keeps the JIT compiler from inlining the whole request path into each of its callers, which would keep it busy for the first minute
+ * under load. A jar cannot set JVM options, but a running JVM accepts compiler directives (JEP 165). They affect only speed.
+ */
+final class CompilerDirectives {
+    static final String RESOURCE = "compiler-directives.json";
+
+    private CompilerDirectives() {}
+
+    /** Adds the directives to this JVM, and returns its response. The JVM reads them only from a file, so a temporary one is used. */
+    static String add() throws IOException, JMException {
+        Path file = Files.createTempFile("tenure-", "-" + RESOURCE);
+        try (InputStream text = CompilerDirectives.class.getResourceAsStream(RESOURCE)) {
+            Files.write(file, Objects.requireNonNull(text, RESOURCE).readAllBytes());
+            Object response = ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "compilerDirectivesAdd",
+                            new Object[] {new String[] {'"' + file.toString() + '"'}},
+                            new String[] {String[].class.getName()});
+            return response.toString().strip();
+        } finally {
+            Files.delete(file);
+        }
+    }
+}
