@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -236,7 +237,10 @@ final class LayersTest {
                 not(in("raft..", "stage", "model", "cluster", "storage.entry", "kv.txn", "kv.watch")),
                 resideInAPackage("org.slf4j.."));
         onlyThese(in("storage.entry"), resideInAPackage("net.openhft.."));
-        onlyThese(in("storage.disk", "config", "server.certs", "server.demo", "server.lua"), FILES);
+        onlyThese(
+                in("storage.disk", "config", "server.certs", "server.demo", "server.lua")
+                        .or(simpleName("CompilerDirectives")),
+                FILES);
         onlyThese(in("server.lua"), resideInAPackage("party.iroiro.."));
         onlyThese(not(in("raft..", "stage", "model", "storage..")), in("protocol.."));
     }
