@@ -5,9 +5,9 @@
 #   bench/compare.sh [--rounds N] [--seconds S] [--warmup S]   3 rounds, windows of 10 s after 5 s of warm-up
 #                    [--steady-seconds S]     windows at a steady rate; three times --seconds
 #                    [--settle S]             writes before all windows, in which compilers do most of their work; 90
-#                    [--systems A,B,...]      of tenure, aeron, jraft, etcd, ratis, ratis-eager, zookeeper; jraft-quorum, tenure-dedicated
+#                    [--systems A,B,...]      of tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper; jraft-quorum, tenure-dedicated
 #                    [--before FILE]          node.jar of an earlier build, measured beside this one as tenure-before
-#                    [--workloads A,B,...]    of COLD, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER.
+#                    [--workloads A,B,...]    of COLD, COLD1024, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER.
 #                                             M: many clients; O: a steady rate; C: compare-and-set, of tenure, etcd and zookeeper
 #                    [--kills N]              leaders killed a round, 2
 #                    [--out DIR]              results; bench/target/results

@@ -10,8 +10,10 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.tenure.bench.measure.compare.Contender;
+import io.tenure.bench.process.Await;
 import io.tenure.peers.Layout;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,24 +33,50 @@ final class EtcdContender implements Contender {
     private final Layout layout;
     private final List<String> nodes;
     private final List<Client> clients = new ArrayList<>();
-    private final List<KV> stores = new ArrayList<>();
+    private final List<KV> atLeader = new ArrayList<>();
+    private final KV atAnyNode;
+    private final int firstLeader;
     private final AtomicInteger turn = new AtomicInteger();
+    private volatile boolean expectsFailover;
 
-    EtcdContender(Layout layout, int clientCount) {
+    /** With a {@code knownLeader} of -1, it waits until the cluster has elected one. */
+    EtcdContender(Layout layout, int clientCount, int knownLeader) {
         this.layout = layout;
         nodes = IntStream.range(0, Layout.NODES)
                 .mapToObj(id -> "http://" + layout.address(id, 0))
                 .toList();
+        atAnyNode = connect(nodes);
+        firstLeader = knownLeader >= 0 ? knownLeader : awaitLeader();
         for (int i = 0; i < clientCount; i++) {
-            Client client =
-                    Client.builder().endpoints(nodes.toArray(new String[0])).build();
-            clients.add(client);
-            stores.add(client.getKVClient());
+            atLeader.add(connect(List.of(nodes.get(firstLeader))));
         }
     }
 
+    private KV connect(List<String> endpoints) {
+        Client client =
+                Client.builder().endpoints(endpoints.toArray(new String[0])).build();
+        clients.add(client);
+        return client.getKVClient();
+    }
+
+    private int awaitLeader() {
+        try {
+            return Await.await(
+                    Duration.ofMinutes(1),
+                    () -> {
+                        int leader = askForLeader();
+                        return leader < 0 ? null : Integer.valueOf(leader);
+                    },
+                    () -> "a leader of etcd");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for a leader of etcd", e);
+        }
+    }
+
+    /** A request to a follower takes one more hop. But a client of the leader alone would not survive that node. */
     private KV store() {
-        return stores.get(Math.floorMod(turn.getAndIncrement(), stores.size()));
+        return expectsFailover ? atAnyNode : atLeader.get(Math.floorMod(turn.getAndIncrement(), atLeader.size()));
     }
 
     private static ByteSequence bytes(String text) {
@@ -57,7 +85,7 @@ final class EtcdContender implements Contender {
 
     @Override
     public Contender connectAnother() {
-        return new EtcdContender(layout, 1);
+        return new EtcdContender(layout, 1, firstLeader);
     }
 
     @Override
@@ -94,6 +122,11 @@ final class EtcdContender implements Contender {
 
     @Override
     public int leader() {
+        expectsFailover = true; // The leader is asked for only in order to kill it.
+        return askForLeader();
+    }
+
+    private int askForLeader() {
         return IntStream.range(0, nodes.size()).filter(this::leads).findFirst().orElse(-1);
     }
 

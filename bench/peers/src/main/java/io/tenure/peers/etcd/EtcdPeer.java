@@ -53,14 +53,13 @@ public final class EtcdPeer implements PeerSystem {
         return List.of(
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
                 "linearizable range, its default",
-                EtcdContender.CLIENTS + " clients, each connected to all nodes");
+                EtcdContender.CLIENTS + " clients, connected to the leader, and to all nodes for the failover");
     }
 
     @Override
     public List<String> caveats() {
         return List.of(
                 "Written in Go: the JVM options are those of its client alone.",
-                "Its clients are not aimed at the leader: what they ask a follower takes one hop more.",
                 "It is the release of this machine's distribution; 3.4 and older are out of support.",
                 "It keeps every version of a key until it is told to compact, which nobody does here.");
     }
@@ -93,6 +92,6 @@ public final class EtcdPeer implements PeerSystem {
 
     @Override
     public Contender connect(Layout layout) {
-        return new EtcdContender(layout, EtcdContender.CLIENTS);
+        return new EtcdContender(layout, EtcdContender.CLIENTS, -1);
     }
 }

@@ -68,7 +68,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "A,B,...",
             split = ",",
             description =
-                    "tenure, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (these); jraft-quorum, tenure-dedicated,"
+                    "tenure, tenure-plain, tenure-tls, aeron, jraft, etcd, ratis, ratis-eager, zookeeper (these); jraft-quorum, tenure-dedicated,"
                             + " tenure-before. One that is named twice is measured twice a round")
     private List<String> systems = Systems.ALL;
 
@@ -82,7 +82,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             paramLabel = "A,B,...",
             split = ",",
-            description = "COLD, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER (all)")
+            description =
+                    "COLD, COLD1024, W1, W64, W1024, M64, O2000, O12000, O50000, R1, R64, C64, C1024, FAILOVER (all)")
     private List<Line> lines = List.of(Line.values());
 
     @Option(names = "--kills", paramLabel = "N", description = "leaders killed a round (${DEFAULT-VALUE})")

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -70,14 +71,23 @@ final class Comparison {
                         forces.p50Micros()));
             }
             for (String name : plan.order(round)) {
-                run(name, round);
+                if (plan.lines().contains(Line.COLD1024) && Systems.runs(name, Line.COLD1024)) {
+                    run(name, round, List.of(Line.COLD1024));
+                }
+                List<Line> others = plan.lines().stream()
+                        .filter(line -> line != Line.COLD1024)
+                        .toList();
+                if (!others.isEmpty()) {
+                    run(name, round, others);
+                }
             }
             listener.onRoundsDone(round, results);
         }
         return results;
     }
 
-    private void run(String name, int round) throws IOException, InterruptedException {
+    /** Measures these lines on new nodes. */
+    private void run(String name, int round, List<Line> lines) throws IOException, InterruptedException {
         Path folder = plan.folder().resolve(name + "-" + round);
         progress.accept("round " + round + ": " + name);
         try {
@@ -85,7 +95,7 @@ final class Comparison {
             results.add(made.info());
             try (Contestant contestant = made.contestant()) {
                 contestant.startAll();
-                measure(name, round, contestant, folder);
+                measure(name, round, lines, contestant, folder);
             }
         } catch (IOException | IllegalStateException e) {
             trouble(new Results.Trouble(name, round, null, reasonOf(e)));
@@ -94,13 +104,16 @@ final class Comparison {
         }
     }
 
-    private void measure(String name, int round, Contestant contestant, Path folder)
+    private void measure(String name, int round, List<Line> lines, Contestant contestant, Path folder)
             throws IOException, InterruptedException {
         try (DriverProcess driver = new DriverProcess(contestant.driverCommand(), folder.resolve("driver.err"))) {
             try {
                 driver.order("ready " + READY_SECONDS, ORDER_PATIENCE);
-                if (plan.lines().contains(Line.COLD)) {
-                    measure(name, round, Line.COLD, contestant, driver);
+                if (lines.get(0) == Line.COLD || lines.get(0) == Line.COLD1024) {
+                    measure(name, round, lines.get(0), contestant, driver);
+                    if (lines.size() == 1) {
+                        return;
+                    }
                 }
                 driver.order("preload " + plan.preload(), PRELOAD_PATIENCE);
                 driver.order(
@@ -110,7 +123,7 @@ final class Comparison {
             } catch (DriverProcess.RefusedException e) {
                 throw new IOException("did not come to work: " + e.getMessage() + "; " + contestant.lastWords(), e);
             }
-            for (Line line : plan.lines()) {
+            for (Line line : lines) {
                 if (line != Line.COLD && Systems.runs(name, line)) {
                     measure(name, round, line, contestant, driver);
                 }
@@ -149,7 +162,7 @@ final class Comparison {
 
     private Map<String, Double> load(String name, int round, Line line, Contestant contestant, DriverProcess driver)
             throws IOException, InterruptedException {
-        double warmupSeconds = line == Line.COLD ? 0 : plan.warmupSeconds();
+        double warmupSeconds = plan.warmupSeconds(line);
         double seconds = plan.windowSeconds(line);
         String order = "load " + line.workload() + " " + line.outstanding() + " " + warmupSeconds + " " + seconds + " "
                 + line.opsPerSecond() + " " + line.clients();

@@ -33,6 +33,8 @@ record ComparisonPlan(
     /** Window of {@link Line#COLD}. */
     static final int COLD_SECONDS = 20;
 
+    private static final int COLD1024_WINDOW_SECONDS = 10;
+
     ComparisonPlan {
         systems = List.copyOf(systems);
         // Some go by the figures of earlier ones.
@@ -52,10 +54,20 @@ record ComparisonPlan(
 
     /** How long a load is measured. */
     double windowSeconds(Line line) {
-        if (line == Line.COLD) {
-            return COLD_SECONDS;
-        }
-        return line.opsPerSecond() > 0 ? steadySeconds : seconds;
+        return switch (line) {
+            case COLD -> COLD_SECONDS;
+            case COLD1024 -> COLD1024_WINDOW_SECONDS;
+            default -> line.opsPerSecond() > 0 ? steadySeconds : seconds;
+        };
+    }
+
+    /** How long a load runs before its window. */
+    double warmupSeconds(Line line) {
+        return switch (line) {
+            case COLD -> 0;
+            case COLD1024 -> COLD_SECONDS - COLD1024_WINDOW_SECONDS / 2.0;
+            default -> warmupSeconds;
+        };
     }
 
     /** The same with another number of rounds. */

@@ -6,6 +6,8 @@ import io.tenure.bench.load.Workload;
 public enum Line {
     /** Writes, one at a time, from the first answer of new nodes on. */
     COLD(Workload.SET, 1),
+    /** Writes with 1,024 in flight, 20 s after that load has begun on new nodes. It gets nodes of its own. */
+    COLD1024(Workload.SET, 1024),
     /** Writes, one at a time. */
     W1(Workload.SET, 1),
     /** Writes, 64 under way. */

@@ -17,6 +17,7 @@ record Row(String label, Line line, String figure, int digits, boolean larger, F
     /** Rows in the order of the table. */
     static final List<Row> ALL = List.of(
             new Row("W1024 SET/s", Line.W1024, "ops_s", 0, true, Floor.ECHO),
+            new Row("COLD1024 SET/s", Line.COLD1024, "ops_s", 0, true, Floor.NONE),
             new Row("W64 SET/s", Line.W64, "ops_s", 0, true, Floor.ECHO),
             new Row("W1 SET/s", Line.W1, "ops_s", 0, true, Floor.NONE),
             new Row("W1 p50, us", Line.W1, "p50_us", 0, false, Floor.ECHO_AND_FORCE),

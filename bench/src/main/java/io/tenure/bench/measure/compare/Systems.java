@@ -3,8 +3,11 @@ package io.tenure.bench.measure.compare;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.ClusterCertificates;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.security.Credentials;
 import io.tenure.protocol.TenureVersion;
 import io.tenure.transport.FreePorts;
 import java.io.IOException;
@@ -32,6 +35,12 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     static final String TENURE = "tenure";
     /** Ourselves with a thread for each stage. */
     static final String DEDICATED = "tenure-dedicated";
+    /** Tenure as {@code java -jar node.jar} starts it, without any JVM option. */
+    static final String PLAIN = "tenure-plain";
+
+    /** Tenure with TLS between nodes and from its client. */
+    static final String TLS = "tenure-tls";
+
     /** An earlier build of ourselves. */
     static final String BEFORE = "tenure-before";
     /** Not a system but a floor: the client protocol, answered at once. */
@@ -39,10 +48,13 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     /** A floor, too: the echo, which answers a write when two of three files have forced it. */
     static final String FORCING_ECHO = "forcing-echo";
     /** All that are compared, in order. */
-    static final List<String> ALL = List.of(TENURE, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
+    static final List<String> ALL =
+            List.of(TENURE, PLAIN, TLS, "aeron", "jraft", "etcd", "ratis", "ratis-eager", "zookeeper");
 
-    /** The others are libraries: a compare-and-set there would be our own code. */
-    private static final Set<String> WITH_COMPARE_AND_SET = Set.of(TENURE, DEDICATED, BEFORE, "etcd", "zookeeper");
+    private static final Set<String> OURS = Set.of(TENURE, PLAIN, TLS, DEDICATED, BEFORE);
+
+    /** The other peers are libraries: a compare-and-set there would be our own code. */
+    private static final Set<String> PEERS_WITH_COMPARE_AND_SET = Set.of("etcd", "zookeeper");
 
     private static final String PROFILE = "profile: lan";
     private static final int NODES = 3;
@@ -77,6 +89,8 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
         return switch (name) {
             case TENURE -> tenure(TENURE, "Tenure", folder, List.of());
             case DEDICATED -> tenure(DEDICATED, "Tenure, dedicated", folder, List.of("threading: dedicated"));
+            case PLAIN -> plain(folder);
+            case TLS -> tls(folder);
             case BEFORE -> before(folder);
             case ECHO -> echo(ECHO, "Echo", folder, List.of(), "at once");
             case FORCING_ECHO ->
@@ -91,8 +105,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     }
 
     private Made tenure(String name, String title, Path folder, List<String> settings) throws IOException {
-        List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
-        ClusterPlan plan = new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
+        ClusterPlan plan = plan(folder, settings);
         List<String> told = List.of(
                 "default settings, profile lan: synced on a majority before a write is acknowledged",
                 "dump.txt on",
@@ -100,7 +113,7 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
                 "nodes with " + JvmOptions.shortCompiles() + ", as its own scripts start them",
                 "one SDK client; those of M64 share a thread");
         return new Made(
-                new TenureContestant(plan, this::drive),
+                new TenureContestant(new ProcessCluster(plan), this::drive),
                 new SystemInfo(
                         name,
                         title,
@@ -109,10 +122,43 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
                         List.of("Its lease assumes clocks whose rates differ by no more than clockDriftMax, 10 %.")));
     }
 
+    private ClusterPlan plan(Path folder, List<String> settings) {
+        List<String> options = joined(JvmOptions.split(JvmOptions.shortCompiles()), jvmOptions);
+        return new ClusterPlan(NODES, nodeJar, folder, joined(List.of(PROFILE), settings), options);
+    }
+
+    private Made plain(Path folder) throws IOException {
+        ProcessCluster cluster =
+                new ProcessCluster(new ClusterPlan(NODES, nodeJar, folder, List.of(PROFILE), List.of()));
+        List<String> settings = List.of("Tenure's settings, and nodes without any JVM option, not even for the heap");
+        return new Made(
+                new TenureContestant(cluster, this::drive),
+                new SystemInfo(PLAIN, "Tenure, plain java -jar", version(), settings, List.of()));
+    }
+
+    private Made tls(Path folder) throws IOException, InterruptedException {
+        ClusterPlan plan = plan(folder, List.of());
+        ClusterCertificates certificates = new ClusterCertificates(plan);
+        ProcessCluster cluster = new ProcessCluster(plan);
+        certificates.secure(cluster);
+        Credentials root = certificates.root();
+        List<String> environment = List.of(
+                "env",
+                "TENURE_CA=" + root.ca().orElseThrow(),
+                "TENURE_CERT=" + root.certificate().orElseThrow(),
+                "TENURE_KEY=" + root.key().orElseThrow());
+        List<String> settings =
+                List.of("Tenure's settings and JVM options, with TLS 1.3 on all connections and a client certificate");
+        return new Made(
+                new TenureContestant(cluster, addresses -> joined(environment, drive(addresses))),
+                new SystemInfo(TLS, "Tenure, TLS", version(), settings, List.of("The other systems run without TLS.")));
+    }
+
     private Made before(Path folder) throws IOException {
         return new Made(
                 new TenureContestant(
-                        new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions), this::drive),
+                        new ProcessCluster(new ClusterPlan(NODES, beforeJar, folder, List.of(PROFILE), jvmOptions)),
+                        this::drive),
                 new SystemInfo(
                         BEFORE,
                         "Tenure before",
@@ -207,7 +253,10 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
     /** Whether a system has a figure in this line. */
     static boolean runs(String name, Line line) {
         if (line.workload() == Workload.CAS) {
-            return WITH_COMPARE_AND_SET.contains(name);
+            return OURS.contains(name) || PEERS_WITH_COMPARE_AND_SET.contains(name);
+        }
+        if (line == Line.COLD1024) {
+            return !isFloor(name);
         }
         if (name.equals(FORCING_ECHO)) {
             return Row.ALL.stream().anyMatch(row -> row.line() == line && row.floor() == Row.Floor.FORCING_ECHO);
@@ -225,6 +274,6 @@ record Systems(Path nodeJar, Path beforeJar, Path benchJar, Path peersJar, List<
 
     /** Whether it is a store that is not Tenure, in whatever form. */
     static boolean isPeer(String name) {
-        return !isFloor(name) && !Set.of(TENURE, DEDICATED, BEFORE).contains(name);
+        return !isFloor(name) && !OURS.contains(name);
     }
 }

@@ -1,6 +1,5 @@
 package io.tenure.bench.measure.compare;
 
-import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.NodeProcess;
 import io.tenure.bench.process.ProcessCluster;
 import java.io.IOException;
@@ -14,12 +13,12 @@ final class TenureContestant implements Contestant {
     private final Function<String, List<String>> driverCommand;
 
     /**
-     * Starts nothing yet.
+     * Takes a cluster that has not started yet.
      *
      * @param driverCommand how its client is started, given the addresses of the nodes
      */
-    TenureContestant(ClusterPlan plan, Function<String, List<String>> driverCommand) throws IOException {
-        cluster = new ProcessCluster(plan);
+    TenureContestant(ProcessCluster cluster, Function<String, List<String>> driverCommand) {
+        this.cluster = cluster;
         this.driverCommand = driverCommand;
     }
 
