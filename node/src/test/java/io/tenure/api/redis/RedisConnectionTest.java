@@ -117,6 +117,19 @@ final class RedisConnectionTest {
         assertThat(received(busy)).endsWith("end\r\n");
     }
 
+    /** Celery subscribes without waiting for the confirmation, and then reads the key on another connection. */
+    @Test
+    void aSubscriptionTakesEffectBeforeALaterCommandOfAnotherConnection() {
+        EmbeddedChannel subscriber = connect();
+        EmbeddedChannel other = connect();
+        send(subscriber, "UNSUBSCRIBE earlier\r\nSUBSCRIBE result\r\n");
+        send(other, "PUBLISH result done\r\n");
+        runSlices();
+
+        assertThat(received(other)).isEqualTo(":1\r\n");
+        assertThat(received(subscriber)).endsWith("done\r\n");
+    }
+
     @Test
     void clientListIsBuiltInSeveralSlices() {
         IntStream.range(0, 1000).forEach(i -> connect());

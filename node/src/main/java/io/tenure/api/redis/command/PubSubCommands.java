@@ -39,6 +39,8 @@ final class PubSubCommands {
     /** Matching it against the longest channel stays within the steps that {@link Glob} allows. */
     private static final int PATTERN_BYTES_MAX = 1000;
 
+    private static final int NAMES_AT_ONCE_MAX = 16;
+
     private static final int LISTED_CHANNELS_MAX = 100_000;
 
     /** The flags of the notifications that are sent: both kinds of channels, and the events del, set and expired. */
@@ -118,15 +120,33 @@ final class PubSubCommands {
         });
     }
 
+    /**
+     * Like {@link #forEachWord} for all names, but a few are handled within this call, which must be in a turn of the connection. Clients
+     * such as Celery subscribe without waiting for the confirmation, and then read a key on another connection. If that read overtook the
+     * subscription, they would wait for a message that they have missed.
+     */
+    private static CompletableFuture<Void> forEachName(Session session, Request request, IntConsumer action) {
+        if (request.count() > 1 + NAMES_AT_ONCE_MAX) {
+            return forEachWord(session, request, 1, action);
+        }
+        IntStream.range(1, request.count()).forEach(action);
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** All names are checked before the first subscription. */
     private static Task.Job subscribe(Session session, Request request, boolean isPattern) {
         return () -> {
             Subscriber subscriber = session.subscriber();
             Admission admission = new Admission(session, isPattern);
-            return forEachWord(session, request, 1, place -> admission.check(request.array(place)))
+            return forEachName(session, request, place -> admission.check(request.array(place)))
                     .thenCompose(checked -> admission.appliedIndex())
-                    .thenCompose(index -> forEachWord(
-                            session, request, 1, place -> subscriber.subscribe(request.array(place), isPattern, index)))
+                    .thenCompose(index -> {
+                        IntConsumer add = place -> subscriber.subscribe(request.array(place), isPattern, index);
+                        // The node has caught up for notifications, which has ended the connection's turn.
+                        return admission.wantsNotifications
+                                ? forEachWord(session, request, 1, add)
+                                : forEachName(session, request, add);
+                    })
                     .thenApply(done -> CONFIRMED);
         };
     }
@@ -178,7 +198,7 @@ final class PubSubCommands {
         return () -> {
             Subscriber subscriber = session.subscriber();
             CompletableFuture<Void> ended = request.count() > 1
-                    ? forEachWord(session, request, 1, place -> subscriber.unsubscribe(request.array(place), isPattern))
+                    ? forEachName(session, request, place -> subscriber.unsubscribe(request.array(place), isPattern))
                     : session.repeatInTurns(() -> {
                         subscriber.unsubscribe(subscriber.first(isPattern), isPattern);
                         return subscriber.count(isPattern) == 0;
