@@ -1,5 +1,6 @@
 package io.tenure.server.warmup;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -16,7 +17,15 @@ import javax.management.ObjectName;
 final class CompilerDirectives {
     static final String RESOURCE = "compiler-directives.json";
 
+    private static final int DEFAULT_INLINE_BYTES = 325;
+
     private CompilerDirectives() {}
+
+    /** Whether nobody has limited inlining by a JVM option, as the launchers do. */
+    static boolean areNeeded() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return Integer.parseInt(jvm.getVMOption("FreqInlineSize").getValue()) >= DEFAULT_INLINE_BYTES;
+    }
 
     /** Adds the directives to this JVM, and returns its response. The JVM reads them only from a file, so a temporary one is used. */
     static String add() throws IOException, JMException {

@@ -53,7 +53,9 @@ public final class JitWarmup {
 
     private static void directCompiler() {
         try {
-            LOGGER.debug("JIT compiler: {}", CompilerDirectives.add());
+            if (CompilerDirectives.areNeeded()) {
+                LOGGER.debug("JIT compiler: {}", CompilerDirectives.add());
+            }
         } catch (IOException | JMException | RuntimeException e) {
             LOGGER.info(
                     "this JVM took no compiler directives, so the node may be slower in its first minute: {}",
