@@ -46,7 +46,7 @@ public final class Jobs {
                         Lock lock = registry.obtain("lock");
                         require(lock.tryLock(3, TimeUnit.SECONDS), "the lock was not free in time");
                         overlaps.addAndGet(holders.getAndIncrement());
-                        Thread.sleep(20);
+                        Thread.sleep(20); // The lock is held long enough for a second holder to be noticed.
                         holders.decrementAndGet();
                         lock.unlock();
                         return null;
@@ -92,7 +92,7 @@ public final class Jobs {
                 .map(round -> new Thread(() -> {
                     while (!isDone.getAsBoolean()) {
                         try {
-                            Thread.sleep(20);
+                            Thread.sleep(20); // This paces the load.
                             round.call();
                             acknowledged.incrementAndGet();
                         } catch (Exception e) {

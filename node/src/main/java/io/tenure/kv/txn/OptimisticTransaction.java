@@ -29,7 +29,7 @@ public final class OptimisticTransaction extends KeySource {
     public static final int READ_KEYS_MAX = Limits.KEYS_A_REQUEST_MAX / 2;
 
     /**
-     * Time stands still at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The commit sends TTLs, so
+     * The clock is fixed at this value, and the expiry time of each copy is shifted to keep its remaining TTL. The commit sends TTLs, so
      * they count from the leader's cluster time.
      */
     private static final long NOW_MILLIS = 1L << 40;
@@ -63,7 +63,7 @@ public final class OptimisticTransaction extends KeySource {
     /** A tree, because a client can choose keys whose hash codes collide. */
     private final Map<ByteString, Copy> copies = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
-    /** Its clock stands still, so it only counts bytes. */
+    /** Its clock never advances, so it only counts bytes. */
     private final TurnBudget budget = new TurnBudget(() -> 0);
 
     /** For each open savepoint, the innermost last: the copies as they were before their first change, or null for none. */

@@ -21,7 +21,7 @@ final class CompilerDirectives {
 
     private CompilerDirectives() {}
 
-    /** Whether nobody has limited inlining by a JVM option, as the launchers do. */
+    /** Returns false if a JVM option already limits inlining. The launchers set such an option. */
     static boolean areNeeded() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         return Integer.parseInt(jvm.getVMOption("FreqInlineSize").getValue()) >= DEFAULT_INLINE_BYTES;
