@@ -140,7 +140,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
         try {
             return running.runBatch(owner, batch);
         } catch (IOException e) {
-            log.warn("a batch of scripts of {} {}; they run again, one at a time", owner, whyEnded(running, e));
+            log.warn("a batch of scripts {}; each runs again alone (caller: {})", whyEnded(running, e), owner);
             return List.of();
         } finally {
             alarm.clear();
