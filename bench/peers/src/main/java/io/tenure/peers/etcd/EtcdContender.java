@@ -27,6 +27,12 @@ import java.util.stream.IntStream;
 final class EtcdContender implements Contender {
     static final int CLIENTS = 4;
 
+    /**
+     * A follower holds a write that it has forwarded to a dead leader for seven seconds. If all writers waited that
+     * long, none would notice the new leader.
+     */
+    static final int FAILOVER_TIMEOUT_MILLIS = 250;
+
     private static final int STATUS_SECONDS = 2;
     private static final int TIMEOUT_SECONDS = 10;
 
@@ -90,7 +96,8 @@ final class EtcdContender implements Contender {
 
     @Override
     public CompletableFuture<?> set(String key, String value) {
-        return store().put(bytes(key), bytes(value)).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        long timeoutMillis = expectsFailover ? FAILOVER_TIMEOUT_MILLIS : TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+        return store().put(bytes(key), bytes(value)).orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     @Override

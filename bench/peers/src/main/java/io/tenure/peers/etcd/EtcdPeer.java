@@ -53,7 +53,9 @@ public final class EtcdPeer implements PeerSystem {
         return List.of(
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
                 "linearizable range, its default",
-                EtcdContender.CLIENTS + " clients, connected to the leader, and to all nodes for the failover");
+                EtcdContender.CLIENTS + " clients, connected to the leader",
+                "for the failover, one client of all nodes, whose writes time out after "
+                        + EtcdContender.FAILOVER_TIMEOUT_MILLIS + " ms");
     }
 
     @Override
