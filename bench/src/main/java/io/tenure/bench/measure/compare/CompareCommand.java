@@ -33,8 +33,9 @@ import picocli.CommandLine.Spec;
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
 public final class CompareCommand implements Callable<Integer> {
-    /** Of the JVMs of a comparison, unless others are asked for. */
-    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC " + JvmOptions.metaspace();
+    /** The default options of all JVMs in a comparison. Only Linux knows the option for huge pages. */
+    public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC"
+            + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages " + JvmOptions.metaspace();
 
     private static final int STEADY_WINDOW_FACTOR = 3;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
