@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What people read of a comparison. */
@@ -21,7 +22,7 @@ final class MarkdownReport {
         report.header(plan, machine, chart);
         report.table();
         report.ratios();
-        report.rounds(plan.rounds());
+        report.rounds(plan);
         report.floors();
         report.troubles();
         report.systems();
@@ -124,8 +125,10 @@ final class MarkdownReport {
         line("");
     }
 
-    private void rounds(int rounds) {
-        if (rounds == 1) {
+    private void rounds(ComparisonPlan plan) {
+        boolean repeatsASystem =
+                Set.copyOf(plan.systems()).size() < plan.systems().size();
+        if (plan.rounds() == 1 && !repeatsASystem) {
             return;
         }
         line("## Round by round");

@@ -113,6 +113,17 @@ final class ReportTest {
     }
 
     @Test
+    void aSingleRoundListsEachFigureOfASystemThatItRepeats() {
+        fill();
+        ComparisonPlan repeating = new ComparisonPlan(
+                1, 20, 5, 10, 45, 1000, 1, List.of("tenure", "fast", "tenure"), List.of(Line.W1024), Path.of("x"));
+        assertThat(MarkdownReport.of(results, repeating, MACHINE, "compare.png"))
+                .contains("| W1024 SET/s | 150,000 / 200,000 / 900,000 |");
+        assertThat(MarkdownReport.of(results, plan.withRounds(1), MACHINE, "compare.png"))
+                .doesNotContain("Round by round");
+    }
+
+    @Test
     void rawBytesInATroubleDoNotReachThePage() {
         results.add(new Results.Trouble("slow", 1, Line.R64, "failed:\n\1\0\20key\n"));
         assertThat(MarkdownReport.of(results, plan, MACHINE, "compare.png"))
