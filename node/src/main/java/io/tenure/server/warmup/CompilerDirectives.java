@@ -27,18 +27,29 @@ final class CompilerDirectives {
         return Integer.parseInt(jvm.getVMOption("FreqInlineSize").getValue()) >= DEFAULT_INLINE_BYTES;
     }
 
-    /** Adds the directives to this JVM, and returns its response. The JVM reads them only from a file, so a temporary one is used. */
+    /** Adds the directives to this JVM, and returns its response. */
     static String add() throws IOException, JMException {
-        Path file = Files.createTempFile("tenure-", "-" + RESOURCE);
         try (InputStream text = CompilerDirectives.class.getResourceAsStream(RESOURCE)) {
-            Files.write(file, Objects.requireNonNull(text, RESOURCE).readAllBytes());
+            return add(Objects.requireNonNull(text, RESOURCE).readAllBytes());
+        }
+    }
+
+    /** The JVM reads directives only from a file, and reports a rejection only in its response. */
+    static String add(byte[] json) throws IOException, JMException {
+        Path file = Files.createTempFile("tenure-", "-" + RESOURCE);
+        try {
+            Files.write(file, json);
             Object response = ManagementFactory.getPlatformMBeanServer()
                     .invoke(
                             new ObjectName("com.sun.management:type=DiagnosticCommand"),
                             "compilerDirectivesAdd",
                             new Object[] {new String[] {'"' + file.toString() + '"'}},
                             new String[] {String[].class.getName()});
-            return response.toString().strip();
+            String text = response.toString().strip();
+            if (!text.contains("compiler directives added")) {
+                throw new JMException("the JVM rejected the compiler directives: " + text);
+            }
+            return text;
         } finally {
             Files.delete(file);
         }

@@ -2,6 +2,7 @@ package io.tenure.server.warmup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,12 @@ final class CompilerDirectivesTest {
     @Test
     void theJvmAcceptsThem() throws Exception {
         assertThat(CompilerDirectives.add()).isEqualTo("2 compiler directives added");
+    }
+
+    @Test
+    void aRejectionIsAnError() {
+        assertThatThrownBy(() -> CompilerDirectives.add("[{ unknownKey: 1 }]".getBytes(UTF_8)))
+                .hasMessageStartingWith("the JVM rejected the compiler directives");
     }
 
     @Test
