@@ -12,7 +12,7 @@
 #                    [--kills N]              leaders killed a round, 2
 #                    [--out DIR]              results; bench/target/results
 #                    [--data DIR]             disk for the files of all nodes; bench/target. Not a tmpfs
-#                    [--jvm-options OPTIONS]  of every JVM, nodes and clients; the same heap for all
+#                    [--jvm-options OPTIONS]  of every JVM, nodes and clients, except the nodes of tenure-plain
 #   bench/compare.sh --redis                  instead: Tenure's Redis port beside Redis, in four minutes; redis.md and redis.json.
 #                                             3 rounds, windows of 3 s after 0.3 s, --settle 90 once; no --systems, --workloads, --kills,
 #                                             --steady-seconds

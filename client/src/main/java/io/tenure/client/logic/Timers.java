@@ -18,6 +18,7 @@ final class Timers {
         private Operation first;
         private Operation last;
 
+        /** Appends the timer, or returns false if it is due before the last one. */
         private boolean offer(Operation operation) {
             if (last == null) {
                 first = operation;

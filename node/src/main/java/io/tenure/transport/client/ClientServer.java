@@ -54,7 +54,7 @@ public final class ClientServer {
     /** Forgets fields that nobody asked for: kept, they would take forty times the bytes of their frame. */
     static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
 
-    /** Bytes taken from one client before the next one's turn. One read also becomes one batch for the log and the followers. */
+    /** Bytes taken from one client before the next one's turn. One read usually becomes one batch for the log and the followers. */
     private static final int READ_BYTES_MAX = 64 << 10;
 
     /** One read can hold thousands of requests. Reading the clock after each would slow down the cheap ones. */

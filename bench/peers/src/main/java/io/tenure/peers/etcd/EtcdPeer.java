@@ -53,7 +53,7 @@ public final class EtcdPeer implements PeerSystem {
         return List.of(
                 "default settings: fsync on, heartbeat 100 ms, election 1000 ms, a snapshot every 100,000 entries",
                 "linearizable range, its default",
-                EtcdContender.CLIENTS + " clients, connected to the leader",
+                EtcdContender.CLIENTS + " clients, connected to the first leader",
                 "for the failover, one client of all nodes, whose writes time out after "
                         + EtcdContender.FAILOVER_TIMEOUT_MILLIS + " ms");
     }
@@ -62,7 +62,7 @@ public final class EtcdPeer implements PeerSystem {
     public List<String> caveats() {
         return List.of(
                 "Written in Go: the JVM options are those of its client alone.",
-                "It is the release of this machine's distribution; 3.4 and older are out of support.",
+                "It is the first etcd on the PATH; 3.4 and older are out of support.",
                 "It keeps every version of a key until it is told to compact, which nobody does here.");
     }
 

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
             "Redis has a comparison of its own: bench/compare.sh --redis --help."
         })
 public final class CompareCommand implements Callable<Integer> {
-    /** The default options of all JVMs in a comparison. Only Linux knows the option for huge pages. */
+    /** The default options of the compared JVMs, except the nodes of tenure-plain. Only Linux knows the option for huge pages. */
     public static final String JVM_OPTIONS = "-Xms256m -Xmx512m -Xmn128m -XX:+UseParallelGC"
             + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages " + JvmOptions.metaspace();
 
@@ -102,7 +102,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--jvm-options",
             paramLabel = "OPTIONS",
-            description = "of all JVMs, nodes and clients (${DEFAULT-VALUE})")
+            description = "of all JVMs, except the nodes of tenure-plain (${DEFAULT-VALUE})")
     private String jvmOptions = JVM_OPTIONS;
 
     @Spec
