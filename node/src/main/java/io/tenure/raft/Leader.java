@@ -345,8 +345,10 @@ final class Leader implements RoleState {
      * epoch, if it gave up the old one: the word that is still under way speaks of that only.
      */
     void leadOn() {
-        askedSinceNanos = leaseBaseNanos();
         if (lease.isSuspended()) {
+            // The new epoch has no promises yet. The members cannot change before their new majority has promised in
+            // it.
+            askedSinceNanos = leaseBaseNanos();
             lease.resume(node.now);
         }
     }

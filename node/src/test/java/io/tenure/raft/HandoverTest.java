@@ -159,6 +159,19 @@ final class HandoverTest {
         assertThat(leader.usableLease().epoch()).isEqualTo(1);
     }
 
+    /** A response without a promise keeps the leader in office, but does not show that the follower's disk works. */
+    @Test
+    void afterAnAbortedTransferASuccessorMustPromiseAgain() {
+        cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
+        transferTo(leader, 1);
+        cluster.advanceMillis(60);
+        cluster.isolate(2);
+        leader.turn(new Input.LinkLost(1));
+        assertThat(leader.fate(TICKET)).isEqualTo("TRANSFER_ABORTED");
+        leader.turn(new Input.Transfer(TICKET + 1, 2, Long.MAX_VALUE));
+        assertThat(leader.fate(TICKET + 1)).isEqualTo("TARGET_SILENT");
+    }
+
     /** Answers without promises keep a leader that hands over in office, and nothing else does. */
     @Test
     void aLeaderThatNobodyAnswersStepsDownInATransferToo() {

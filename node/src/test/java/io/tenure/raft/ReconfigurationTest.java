@@ -27,6 +27,28 @@ final class ReconfigurationTest {
         assertThat(cluster.leader().id).isNotZero();
     }
 
+    /** The last responses of the old majority say nothing about the new one. */
+    @Test
+    void anAbortedTransferDoesNotKeepALeaderWhoseNewMajorityIsSilent() {
+        cluster.advanceMillis(100);
+        cluster.isolate(2);
+        cluster.advanceMillis(200);
+        leader.propose("not", "replicated yet");
+        leader.turn(new Input.Transfer(7, 1, Long.MAX_VALUE));
+        leader.turn(new Input.LinkLost(1));
+        assertThat(leader.fate(7)).isEqualTo("TRANSFER_ABORTED");
+        cluster.advanceMillis(60);
+
+        assertThat(leader.raft().obstacleTo(without(1))).isNull();
+        leader.turn(new Input.Reconfigure(without(1)));
+        assertThat(leader.isLeader()).isTrue();
+        cluster.advanceMillis(100);
+
+        assertThat(leader.isLeader())
+                .as("more than a lease of 350 ms after the last response of node 2")
+                .isFalse();
+    }
+
     @Test
     void aNewMajorityDoesNotDependOnAVoterThatCannotVote() {
         cluster.advanceMillis(100);
