@@ -3,9 +3,9 @@ package io.tenure.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.FilePermission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +28,9 @@ class CommandProcessTest {
 
         public static void main(String[] args) {
             System.exit(CommandProcess.run("echo", 7, args, (out, err, typed) -> {
-                // Of the JDK's classes that look where the process runs; many others need it.
-                String actions = new FilePermission("a", "read").getActions();
-                if (!actions.equals("read")) {
+                // A node needs both. On JDK 17, each loads a class that resolves the working directory.
+                if (!System.getLogger("echo").getName().equals("echo")
+                        || ManagementFactory.getRuntimeMXBean().getUptime() < 0) {
                     return 1;
                 }
                 for (String each : typed) {
