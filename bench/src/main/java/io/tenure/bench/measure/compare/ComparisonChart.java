@@ -1,5 +1,6 @@
 package io.tenure.bench.measure.compare;
 
+import java.awt.Color;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import org.knowm.xchart.CategoryChartBuilder;
 
 /** The picture of a comparison: a row of the table a bar chart. */
 final class ComparisonChart {
-    private static final int WIDTH = 640;
+    private static final int WIDTH = 880;
     private static final int HEIGHT = 320;
     private static final int COLUMNS = 2;
     private static final List<String> LABELS = List.of(
@@ -80,6 +81,10 @@ final class ComparisonChart {
                 .build();
         chart.getStyler().setLegendVisible(false);
         chart.getStyler().setLabelsVisible(true);
+        // The figure of a short bar lies partly on the background, so it must be readable on both.
+        chart.getStyler().setLabelsFontColorAutomaticEnabled(false);
+        chart.getStyler().setLabelsFontColor(Color.BLACK);
+        chart.getStyler().setSeriesColors(new Color[] {new Color(0x9EC5FE)});
         chart.getStyler().setDecimalPattern(row.digits() > 0 ? "#,##0.00" : "#,##0");
         chart.getStyler().setAvailableSpaceFill(0.6);
         chart.addSeries("median", names, values);

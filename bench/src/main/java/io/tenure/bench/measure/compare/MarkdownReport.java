@@ -37,8 +37,8 @@ final class MarkdownReport {
                 "Three node processes of each system on one machine, one client process, loopback; %s, in each of"
                         + " which every system starts on empty directories of the same disk, is warmed up for %s s, and runs all"
                         + " lines; windows of %s"
-                        + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 under"
-                        + " way; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
+                        + " s after %s s of warm-up; medians over rounds. W1, W64, W1024: SET with 1, 64, 1,024 in"
+                        + " flight; COLD: W1 in the first " + ComparisonPlan.COLD_SECONDS
                         + " s; COLD1024: W1024 on new nodes, in a window around the end of that time; M64: 64 clients with one SET each; O2000, O12000, O50000: so many SET/s"
                         + " for %s s, whatever the answers do, each timed from when it was due; R1, R64: linearizable GET; C64, C1024: compare-and-set by revision, those that held,"
                         + " of the systems that have one; %d-byte keys, %,d of them, %d-byte values.",
