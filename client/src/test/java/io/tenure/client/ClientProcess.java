@@ -16,6 +16,8 @@ final class ClientProcess implements AutoCloseable {
     ClientProcess(List<String> flags, String addresses, Duration timeout) throws IOException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx64m"));
         command.add("-XX:TieredStopAtLevel=1");
+        // As docs/java-sdk.md advises. Java 24 and later would otherwise print a warning among the answers.
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(flags);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ClientProcess.class.getName()));
         command.addAll(List.of(addresses, timeout.toString()));
