@@ -48,7 +48,9 @@ create_class_archive() {
 dump_class_archive() {
   cd "$work" || return 1 # The JVM would expand %p in a longer path, and writes crash reports to its working directory.
   [ "$archived_jar" = "$jar" ] || { rm -f "$archived_jar" && cp "$jar" "$archived_jar"; } || return 1
-  "$java" $jvm_options -XX:DumpLoadedClassList=classes -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
+  "$java" $jvm_options -XX:DumpLoadedClassList=loaded -cp "$archived_jar" io.tenure.cli.TrainingRun || return 1
+  # Java 25 links classes for the "@cp" lines, and then leaves out those with old bytecode, which includes all of picocli.
+  grep -v '^@cp ' loaded > classes || return 1
   "$java" $jvm_options -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=kv.jsa -cp "$archived_jar" || return 1
   mv -f kv.jsa "$class_archive" || return 1
   cd .. && rm -rf "$work"
