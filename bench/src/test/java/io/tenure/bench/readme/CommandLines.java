@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Whether command lines name files and options that exist. Asks each Java program for its help, once. */
@@ -38,6 +39,9 @@ final class CommandLines {
     /** Folders that exist once a cluster has been set up, and the prefix of the keys in examples. */
     private static final Pattern DATA = Pattern.compile("(assignment|data|certs|app)/");
 
+    /** As in a shell, text in double quotes belongs to one word. */
+    private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|\\S)+");
+
     private final Path scratch;
     private final String java;
     private final Map<List<String>, String> helps = new HashMap<>();
@@ -55,7 +59,10 @@ final class CommandLines {
                 // The launchers of the release archive run these jars.
                 .replaceFirst("^(\\S*bin/)?tenure ", "java -jar node/target/node.jar ")
                 .replaceFirst("^(\\S*bin/)?kv ", "java -jar client/target/kv.jar ");
-        List<String> words = List.of(line.replaceAll("[\\[\\]|]", " ").strip().split("\\s+"));
+        List<String> words = WORD.matcher(line.replaceAll("[\\[\\]|]", " "))
+                .results()
+                .map(MatchResult::group)
+                .toList();
         if (FOREIGN.contains(words.get(0))) {
             return "";
         }
