@@ -346,8 +346,8 @@ final class Leader implements RoleState {
      */
     void leadOn() {
         if (lease.isSuspended()) {
-            // The new epoch has no promises yet. The members cannot change before their new majority has promised in
-            // it.
+            // The new epoch has no promises yet. This time cannot hide a silent majority of other members,
+            // because a change of members needs promises of its majority in the new epoch.
             askedSinceNanos = leaseBaseNanos();
             lease.resume(node.now);
         }
