@@ -20,8 +20,8 @@ final class LauncherTest {
             #!/bin/sh
             case "$*" in
               -version) echo "openjdk version \\"$version\\"" >&2 ;;
-              *TrainingRun) ;;
-              *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && echo > kv.jsa ;;
+              *TrainingRun) { echo "Kv id: 1"; echo "@cp Kv 2"; } > loaded ;;
+              *-Xshare:dump*) echo dump >> "$JAVA_HOME/dumps"; [ -z "$dump_fails" ] && cp classes kv.jsa ;;
               *quoted) echo "$JDK_JAVA_OPTIONS" ;;
               *environment) echo "$home $key $name" ;;
               *) printf '<%s>' "$@"; echo ;;
@@ -106,6 +106,11 @@ final class LauncherTest {
                 .hasLineCount(6);
         assertThat(run("app/bin/kv get").output()).contains("<-XX:SharedArchiveFile=");
         assertThat(dumps()).isOne();
+    }
+
+    @Test
+    void theArchiveResolvesNoConstantsInAdvance() throws Exception {
+        assertThat(run("app/bin/kv > /dev/null; cat .cache/tenure/*.jsa")).isEqualTo(new Shell(0, "Kv id: 1\n"));
     }
 
     @Test
