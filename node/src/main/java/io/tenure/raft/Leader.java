@@ -346,8 +346,8 @@ final class Leader implements RoleState {
      */
     void leadOn() {
         if (lease.isSuspended()) {
-            // The new epoch has no promises yet. This time cannot hide a silent majority of other members,
-            // because a change of members needs promises of its majority in the new epoch.
+            // A new epoch has no promises yet, so the count for stepping down goes on from the last responses.
+            // The members can change only after their new majority has made newer promises.
             askedSinceNanos = leaseBaseNanos();
             lease.resume(node.now);
         }
