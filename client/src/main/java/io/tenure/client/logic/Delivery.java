@@ -256,8 +256,7 @@ final class Delivery {
 
     /** The client and the node do not accept each other's credentials. */
     void denied(long now, Node node, String reason) {
-        node.denial = reason;
-        node.deniedAtNanos = now;
+        node.denied(now, reason);
         for (Operation operation : List.copyOf(node.waiting)) {
             operation.note(node.id, operation.lastTerm, reason);
             deny(operation, reason);

@@ -81,6 +81,7 @@ final class Node {
     /** Why the last connection was denied, or null if it was not. */
     String denial;
 
+    /** When the credentials that were denied were last known to be current. */
     long deniedAtNanos;
 
     /** Smoothed; 0 until measured. */
@@ -154,6 +155,12 @@ final class Node {
         connectingAttempts = 1;
         connection = newConnection;
         giveUpAtNanos = newGiveUpAtNanos;
+    }
+
+    /** A handshake uses the credentials from its start, however late its denial arrives. */
+    void denied(long now, String reason) {
+        denial = reason;
+        deniedAtNanos = state == State.CONNECTING ? connectingSinceNanos : now;
     }
 
     void connected(long now, HelloReply hello) {

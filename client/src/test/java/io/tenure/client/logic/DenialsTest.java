@@ -52,6 +52,26 @@ class DenialsTest {
         assertUnknown(write);
     }
 
+    /** The credentials may have been replaced between the start of the handshake and the start of the operation. */
+    @Test
+    void aHandshakeThatBeganBeforeAnOperationDoesNotDenyIt() {
+        script = new LogicScript(1, LogicScript.ADDRESSES.subList(0, 2));
+        script.accepting(false);
+        script.status(0);
+        script.status(1);
+        script.pass(1);
+        long read = script.get("a");
+        script.pass(1);
+        for (int node : List.of(0, 1)) {
+            script.logic.denied(script.now, script.connections.get(node), "its certificate is not trusted");
+        }
+        script.accepting(true);
+        script.absorb();
+        script.pass(300);
+        assertThat(script.results).doesNotContainKey(read);
+        assertThat(script.next().request().hasGet()).isTrue();
+    }
+
     @Test
     void aWriteInFlightIsUnknownWhenItsTokenIsRevoked() {
         long write = script.set("a", "1");
