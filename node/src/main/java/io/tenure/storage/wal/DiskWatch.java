@@ -33,6 +33,7 @@ public final class DiskWatch {
     private boolean full;
     private DiskRoom room = DiskRoom.PLENTY;
     private long lookAtNanos = Stage.NEVER;
+    private long refusedNanos;
     private Consumer<DiskSpace> observer = space -> {};
 
     /**
@@ -63,6 +64,13 @@ public final class DiskWatch {
     }
 
     /**
+     * The disk has just refused a write. Until the next attempt, reports carry this time, so that they cannot hide a disk that has stalled since.
+     */
+    void onRefusal() {
+        refusedNanos = clock.nanoTime();
+    }
+
+    /**
      * Looks, if there is cause to.
      *
      * @param wrote whether something has been written since the last time
@@ -76,8 +84,12 @@ public final class DiskWatch {
             return;
         }
         looked = true;
-        DiskSpace space =
-                new DiskSpace(folder, now, refused ? 0 : usableBytes(), reserveBytes, wayOutBytes.getAsLong());
+        DiskSpace space = new DiskSpace(
+                folder,
+                refused ? refusedNanos : now,
+                refused ? 0 : usableBytes(),
+                reserveBytes,
+                wayOutBytes.getAsLong());
         observer.accept(space);
         if (isShort() || space.isFull() || (space.room() != room && !isFreeing)) {
             room = space.room();

@@ -264,6 +264,7 @@ public final class LogAgent implements Stage {
         }
         boolean done = waited ? journal.finishWrite() : journal.write(group);
         if (!done) {
+            space.onRefusal();
             retryAtNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
             return 0;
         }

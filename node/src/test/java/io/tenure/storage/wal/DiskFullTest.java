@@ -236,6 +236,22 @@ final class DiskFullTest {
         agent.onClose();
     }
 
+    /** A report of a full disk shows the leader that its disk responds, so repeating an old refusal must not look like a new response. */
+    @Test
+    void aRefusalIsReportedWithTheTimeOfTheRefusedWrite() {
+        LogAgent agent = agent(JournalFixture.open(disk));
+        disk.limitTo(5);
+        agent.doWork();
+        nowNanos += RETRY_NANOS / 2;
+        long refusedNanos = nowNanos;
+        persists.offer(append(1, 1, set(1, 0)));
+        agent.doWork();
+        nowNanos += RETRY_NANOS / 2;
+        agent.doWork();
+        assertThat(spaces).last().isEqualTo(new DiskSpace(FOLDER, refusedNanos, 0, RESERVE_BYTES, 0));
+        agent.onClose();
+    }
+
     @Test
     void theReserveIsWatchedAndLivedOn() {
         Journal journal = JournalFixture.open(disk);
