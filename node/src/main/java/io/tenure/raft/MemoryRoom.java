@@ -55,9 +55,9 @@ final class MemoryRoom {
         return member == self ? ownBytesMax : last == null ? Long.MAX_VALUE : last.bytesMax;
     }
 
-    /** Whether the member has room for the data as they are here. */
-    boolean hasRoomAt(int peer) {
-        return dataBytes <= bytesMaxOf(peer);
+    /** Whether the member has room for the data as they are here, and for {@code addedBytes} more. */
+    boolean hasRoomAt(int peer, long addedBytes) {
+        return dataBytes + addedBytes <= bytesMaxOf(peer);
     }
 
     /** What this node has told its core, for others; 0 if nothing. */

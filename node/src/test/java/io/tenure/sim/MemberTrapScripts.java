@@ -202,6 +202,23 @@ final class MemberTrapScripts {
         cluster.change(List.of(), List.of(3));
     }
 
+    /** The data fit into the memory of a learner only until a write in flight is applied. As a voter, it would never catch up. */
+    static void promotionDuringALargeWrite(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        long last = cluster.node(0).log.lastIndex();
+        world.post().limitEntries((from, to) -> last);
+        world.clients().get(0).write(0, 2000);
+        cluster.await("the write is in flight", () -> cluster.node(0).log.lastIndex() > last);
+        SimChange change = cluster.begin(List.of(3), List.of());
+        cluster.never(
+                "a learner without room was promoted",
+                () -> cluster.node(0).roster().votes(3),
+                100);
+        ScriptedCluster.check(change.reply().getWaitingFor().contains("too little"), change.toString());
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        cluster.change(List.of(), List.of(3));
+    }
+
     /** All disks are full before the first change, and a larger machine replaces a member. */
     static void joinWithFullDisks(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);

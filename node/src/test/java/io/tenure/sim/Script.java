@@ -438,6 +438,11 @@ enum Script {
     LEARNER_WITH_A_SMALL_HEAP(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500), MemberTrapScripts::learnerWithASmallHeap),
 
+    /** Writes in flight count when a learner is promoted. */
+    PROMOTION_DURING_A_LARGE_WRITE(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL).memory(3, 1500),
+            MemberTrapScripts::promotionDuringALargeWrite),
+
     /** Members can change while all disks are full. */
     JOIN_WITH_FULL_DISKS(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
