@@ -126,4 +126,27 @@ final class MemberRuleScripts {
                 cluster.node(3).validLease() != null, "the lease of node 3 has ended too soon for this script");
         cluster.awaitOwnCommit(2);
     }
+
+    /**
+     * Node 0 is deposed without a release and removed, and the others restart and forget whom they promised. The next leader does not ask
+     * node 0, and need not: the leader that removed it could commit only once that lease had ended.
+     */
+    static void formerHolderIsRemoved(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        double promisedUntil = LeaseInvariants.endReal(
+                cluster.node(0), cluster.node(0).validLease(), world.timeline().now());
+        cluster.part(List.of(0), List.of(1, 2, 3));
+        cluster.elect(1);
+        world.network().mendAll();
+        cluster.awaitOwnCommit(1);
+        cluster.change(List.of(), List.of(0));
+        for (int id : List.of(2, 3)) {
+            cluster.restart(id);
+            cluster.settle();
+        }
+        cluster.restart(1);
+        cluster.elect(2);
+        cluster.awaitOwnCommit(2);
+        ScriptedCluster.check(world.timeline().now() < promisedUntil, "node 2 has waited for the removed node");
+    }
 }

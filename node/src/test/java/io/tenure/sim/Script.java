@@ -393,6 +393,9 @@ enum Script {
     /** A node that the others take for a learner has been elected. */
     LEARNER_HOLDS_THE_LEASE(() -> Scenario.calm(3, 1, 2000, Scenario.SMALL), MemberRuleScripts::learnerHoldsTheLease),
 
+    /** A deposed leader is removed while promises to it still last. */
+    FORMER_HOLDER_IS_REMOVED(() -> Scenario.calm(4, 0, 5000, Scenario.SMALL), MemberRuleScripts::formerHolderIsRemoved),
+
     /** The next leader completes a change. */
     LEADER_DIES_WHILE_JOINT(() -> Scenario.calm(3, 1, 300, Scenario.SMALL), MemberTrapScripts::leaderDiesWhileJoint),
 

@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A leader commits only when every earlier holder is proven stopped, or its last claim is over or released.
+ * A leader commits only when every earlier holder is proven stopped, or its last claim is over or released. A member proves it by a
+ * response to this leader. A removed node, which nobody asks any more, must have responded to an earlier leader that then committed.
  */
 final class WaitCovers extends Invariant {
     private final Timeline timeline;
@@ -23,6 +24,9 @@ final class WaitCovers extends Invariant {
 
     private final boolean[][] heard;
 
+    /** By holder: the latest term in which it has responded to a leader that then committed. */
+    private final long[] stoppedInTerm;
+
     WaitCovers(Timeline timeline, int nodes, KnownReleases releases) {
         this.releases = releases;
         this.timeline = timeline;
@@ -30,6 +34,7 @@ final class WaitCovers extends Invariant {
         this.commitIndex = new long[nodes];
         this.heardTerm = new long[nodes];
         this.heard = new boolean[nodes][nodes];
+        this.stoppedInTerm = new long[nodes];
         Arrays.fill(heardTerm, -1);
         for (int holder = 0; holder < nodes; holder++) {
             claims.add(new ArrayList<>());
@@ -86,8 +91,14 @@ final class WaitCovers extends Invariant {
         long term = leader.raft.currentTerm();
         for (int holder = 0; holder < nodes; holder++) {
             boolean stopped = holder == leader.id || (heardTerm[leader.id] == term && heard[leader.id][holder]);
-            for (Claim claim : stopped ? List.<Claim>of() : claims.get(holder)) {
+            if (stopped) {
+                stoppedInTerm[holder] = Math.max(stoppedInTerm[holder], term);
+                continue;
+            }
+            long firstOpenTerm = leader.roster().hasRemoved(holder) ? stoppedInTerm[holder] : 0;
+            for (Claim claim : claims.get(holder)) {
                 boolean mayLast = claim.term < term
+                        && claim.term >= firstOpenTerm
                         && claim.endReal > timeline.now()
                         && !releases.covers(holder, claim.term, claim.epoch);
                 if (mayLast) {
