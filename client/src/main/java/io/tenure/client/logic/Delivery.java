@@ -257,11 +257,18 @@ final class Delivery {
     /** The client and the node do not accept each other's credentials. */
     void denied(long now, Node node, String reason) {
         node.denied(now, reason);
+        // The credentials may have been replaced since the handshake began, so later calls get a handshake of their
+        // own.
+        List<Operation> later = node.waiting.stream()
+                .filter(operation -> operation.startedAtNanos > node.deniedAtNanos && !isOwn(operation))
+                .toList();
+        later.forEach(node.waiting::remove);
         for (Operation operation : List.copyOf(node.waiting)) {
             operation.note(node.id, operation.lastTerm, reason);
             deny(operation, reason);
         }
         onLost(now, node, reason);
+        later.forEach(operation -> submitTo(now, node, operation));
     }
 
     private void onLost(long now, Node node, String reason) {

@@ -81,7 +81,7 @@ final class Node {
     /** Why the last connection was denied, or null if it was not. */
     String denial;
 
-    /** When the credentials that were denied were last known to be current. */
+    /** When the denied handshake began, or when an open connection was denied. */
     long deniedAtNanos;
 
     /** Smoothed; 0 until measured. */

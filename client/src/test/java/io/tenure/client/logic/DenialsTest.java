@@ -53,23 +53,32 @@ class DenialsTest {
     }
 
     /** The credentials may have been replaced between the start of the handshake and the start of the operation. */
-    @Test
-    void aHandshakeThatBeganBeforeAnOperationDoesNotDenyIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAHandshakeThatBeganAfterAnOperationDeniesIt(boolean isDeniedAgain) {
         script = new LogicScript(1, LogicScript.ADDRESSES.subList(0, 2));
         script.accepting(false);
         script.status(0);
         script.status(1);
         script.pass(1);
-        long read = script.get("a");
+        List<Long> operations = List.of(script.get("a"), script.status(1));
         script.pass(1);
         for (int node : List.of(0, 1)) {
             script.logic.denied(script.now, script.connections.get(node), "its certificate is not trusted");
         }
+        assertThat(script.results.keySet()).doesNotContainAnyElementsOf(operations);
+
+        script.denying.addAll(isDeniedAgain ? List.of(0, 1) : List.of());
         script.accepting(true);
         script.absorb();
         script.pass(300);
-        assertThat(script.results).doesNotContainKey(read);
-        assertThat(script.next().request().hasGet()).isTrue();
+        if (isDeniedAgain) {
+            operations.forEach(each -> assertThat(script.failed(each).refusal()).isEqualTo(Outcome.DENIED));
+        } else {
+            assertThat(script.sent).anyMatch(sent -> sent.request().hasGet());
+            assertThat(script.sent)
+                    .anyMatch(sent -> sent.node() == 1 && sent.request().hasStatus());
+        }
     }
 
     @Test
