@@ -36,6 +36,9 @@ public final class Entry {
 
     private static final int COUNTED_BYTES_MAX = 2 << 20;
 
+    /** Applying an entry takes at most this multiple of {@link #memoryBytes()}: a line may be all key, and the store keeps a key three times. */
+    public static final int APPLIED_TIMES_MAX = 3;
+
     /** What a key takes in the store beyond what it takes in a line. */
     private static final long CHANGE_OVERHEAD_BYTES = 40;
 

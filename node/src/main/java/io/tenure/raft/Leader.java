@@ -244,7 +244,7 @@ final class Leader implements RoleState {
         long index = node.commitIndexToTell();
         if (underWay && !outgrown) {
             follower.onInstalled(follower.matchIndex());
-        } else if (outgrown && !underWay && follower.matchIndex() < index && node.memory.hasRoomAt(follower.peer, 0)) {
+        } else if (outgrown && !underWay && follower.matchIndex() < index && node.memory.hasRoomAt(follower.peer)) {
             follower.sendSnapshot(new SnapshotSending(parameters, node.timing(), node.now, index));
         }
     }

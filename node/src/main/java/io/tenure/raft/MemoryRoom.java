@@ -55,9 +55,15 @@ final class MemoryRoom {
         return member == self ? ownBytesMax : last == null ? Long.MAX_VALUE : last.bytesMax;
     }
 
-    /** Whether the member has room for the data as they are here, and for {@code addedBytes} more. */
-    boolean hasRoomAt(int peer, long addedBytes) {
-        return dataBytes + addedBytes <= bytesMaxOf(peer);
+    /** Whether the member has room for the data as they are here. */
+    boolean hasRoomAt(int peer) {
+        return dataBytes <= bytesMaxOf(peer);
+    }
+
+    /** Whether a learner has room to become a voter. Writes in flight fit into the smallest voter, so they count only for a smaller learner. */
+    boolean hasRoomToVote(int learner, long unappliedBytes) {
+        boolean isSmallest = bytesMaxOf(learner) < use(true).dataBytesMax();
+        return dataBytes + (isSmallest ? Entry.APPLIED_TIMES_MAX * unappliedBytes : 0) <= bytesMaxOf(learner);
     }
 
     /** What this node has told its core, for others; 0 if nothing. */
@@ -74,7 +80,7 @@ final class MemoryRoom {
      * What is left once all is applied that the log holds; less than nothing if there is too much.
      *
      * @param leads whether this node leads: then it is what the member has left that has least
-     * @param unappliedBytes what entries take, at most, that are in the log and not applied here yet
+     * @param unappliedBytes the memory of the entries that are in the log and not applied here yet
      */
     long leftBytes(boolean leads, long unappliedBytes) {
         MemoryUse now = use(leads);

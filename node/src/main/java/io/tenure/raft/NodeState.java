@@ -29,7 +29,7 @@ final class NodeState {
 
     static final long NOT_TOLD = -1;
 
-    /** A disk that is full tells so again within this time; it is looked at more often. */
+    /** The last report of a full disk is never older than this: 100 ms between two attempts to write, and 100 ms between two reports. */
     private static final long FULL_TOLD_WITHIN_NANOS = 250_000_000;
 
     /** So many times what a leader has under way to a follower may wait there to be applied. */
@@ -186,7 +186,7 @@ final class NodeState {
         return random.nextLong(1, Long.MAX_VALUE / 2);
     }
 
-    /** What entries take of memory, at most, that the log holds and that are not applied here yet. */
+    /** The memory of the entries that the log holds and that are not applied here yet. */
     long unappliedBytes() {
         return unapplied.bytes() + uncommittedMemoryBytes;
     }

@@ -47,8 +47,7 @@ final class Reconfiguration {
         if (learner == null || !leader.isAnsweredBy(learner)) {
             return Obstacle.Kind.LEARNER_SILENT;
         }
-        // Writes in flight were accepted without regard to the learner's memory, so they count too.
-        if (learner.isDiskFull() || !node.memory.hasRoomAt(learner.peer, node.unappliedBytes())) {
+        if (learner.isDiskFull() || !node.memory.hasRoomToVote(learner.peer, node.unappliedBytes())) {
             return Obstacle.Kind.LEARNER_FULL;
         }
         boolean isNear = learner.wasCaughtUpSince(node.now - node.timing().electionTimeoutMinNanos());

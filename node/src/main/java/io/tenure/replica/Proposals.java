@@ -222,7 +222,9 @@ final class Proposals {
     private long memoryLeftBytes() {
         long left = raft.memoryLeftBytes();
         MemoryUse use = raft.memoryUse();
-        return left == Long.MAX_VALUE ? left : left - 2 * (use.dataBytesMax() - use.dataBytes() - left);
+        return left == Long.MAX_VALUE
+                ? left
+                : left - (Entry.APPLIED_TIMES_MAX - 1) * (use.dataBytesMax() - use.dataBytes() - left);
     }
 
     private static long nameHash(long session, long number) {

@@ -2,6 +2,7 @@ package io.tenure.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Memory for keys and values: the least of what the members have counts, and what is under way counts, too. */
@@ -89,6 +90,23 @@ final class MemoryRoomTest {
         tell(small, 4 * MIB, 5 * MIB);
         cluster.advanceMillis(200);
         assertThat(small.lines()).isEqualTo(leader.lines());
+    }
+
+    @Test
+    void writesInFlightCountOnlyForALearnerThatIsSmallerThanAllVoters() {
+        ConfigurationLog members =
+                new ConfigurationLog(cluster.node(0).raft().log(), Configuration.ofVoters(List.of(0)));
+        MemoryRoom room = new MemoryRoom(0, members);
+        room.onApplied(new Input.Applied(0, MIB, 5 * MIB));
+        room.onTold(1, 4 * MIB);
+        assertThat(room.hasRoomToVote(1, MIB)).isTrue();
+        assertThat(room.hasRoomToVote(1, MIB + 1))
+                .as("they may consist of keys")
+                .isFalse();
+        room.onTold(1, 5 * MIB);
+        assertThat(room.hasRoomToVote(1, 4 * MIB))
+                .as("steady overwrites must not block the promotion")
+                .isTrue();
     }
 
     @Test
