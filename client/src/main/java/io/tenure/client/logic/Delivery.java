@@ -257,8 +257,7 @@ final class Delivery {
     /** The client and the node do not accept each other's credentials. */
     void denied(long now, Node node, String reason) {
         node.denied(now, reason);
-        // The credentials may have been replaced since the handshake began, so later calls get a handshake of their
-        // own.
+        // The credentials may have been replaced since the handshake began, so later calls get a new one.
         List<Operation> later = node.waiting.stream()
                 .filter(operation -> operation.startedAtNanos > node.deniedAtNanos && !isOwn(operation))
                 .toList();
