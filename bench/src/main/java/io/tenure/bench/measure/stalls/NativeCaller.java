@@ -8,12 +8,9 @@ import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.StatusRequest;
 import java.io.IOException;
-import java.time.Duration;
 
 /** A {@link Caller} on the client port. It adds request IDs to writes, and moves watches forward. */
 final class NativeCaller implements Caller {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private final NodeConnection connection;
     private final ClientRequest.Builder request;
     private final int pipelined;
@@ -22,7 +19,7 @@ final class NativeCaller implements Caller {
 
     /** Connects. Each call sends {@code pipelined} copies of the request before it reads their responses. */
     NativeCaller(Ports node, ClientRequest request, int pipelined) throws IOException {
-        connection = new NodeConnection(node.client(), TIMEOUT);
+        connection = new NodeConnection(node.client(), Stalls.PATIENCE);
         this.request = request.toBuilder();
         this.pipelined = pipelined;
     }

@@ -17,7 +17,11 @@ import java.util.concurrent.TimeUnit;
 
 /** A cluster whose nodes run with a {@link StallProbe}, and the measurement of one load after another. One thread. */
 public final class Stalls implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /**
+     * Callers wait this long for a response, too. A node works on all their requests in turns, so these finish at about the same time.
+     * With a shorter timeout, all callers on a slow machine would give up together and start again, and none would ever succeed.
+     */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /**
      * What one load did to the cluster. Stalls are CPU time of the network thread, in milliseconds.

@@ -13,7 +13,6 @@ import java.util.Locale;
 
 /** A {@link Caller} on the Redis or the HTTP port. It reads responses only as far as it must to find their end. */
 final class TextCaller implements Caller {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final String CONTENT_LENGTH = "content-length:";
 
     private final Socket socket;
@@ -25,7 +24,7 @@ final class TextCaller implements Caller {
 
     private TextCaller(int port, ByteString request, int replies) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Math.toIntExact(Stalls.PATIENCE.toMillis()));
         in = new BufferedInputStream(socket.getInputStream());
         this.request = request;
         this.replies = replies;
