@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
@@ -68,7 +69,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.surroundings = surroundings;
         Files.createDirectories(plan.folder());
         for (int id = 0; id < plan.nodes(); id++) {
-            prepare(id, FreePorts.find(2), List.of());
+            prepare(id, FreePorts.find(2), List::of);
         }
         for (int id : ids()) {
             writeSettings(id, members(id));
@@ -77,12 +78,12 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** {@code ports} are the client port and the peer port. */
-    private void prepare(int id, List<Integer> ports, List<String> subcommand) {
-        String[] arguments = Stream.concat(
-                        subcommand.stream(),
+    private void prepare(int id, List<Integer> ports, Supplier<List<String>> subcommand) {
+        Supplier<String[]> arguments = () -> Stream.concat(
+                        subcommand.get().stream(),
                         Stream.of("--conf", settingsFile(id).toString()))
                 .toArray(String[]::new);
-        NodeProcess process = new NodeProcess(() -> plan.command(arguments), output(id));
+        NodeProcess process = new NodeProcess(() -> plan.command(arguments.get()), output(id));
         NodeStatusProbe probe = new NodeStatusProbe(HostPort.parse(LOOPBACK + ports.get(0)));
         nodes.put(id, new Node(ports.get(0), ports.get(1), process, probe));
     }
@@ -99,20 +100,29 @@ public final class ProcessCluster implements AutoCloseable {
      */
     public int addNode(String... options) throws IOException {
         int id = nextId();
-        List<Integer> ports = FreePorts.find(2);
-        List<String> join = new ArrayList<>(List.of(
-                "join",
-                "--cluster",
-                addresses(),
-                "--client",
-                LOOPBACK + ports.get(0),
-                "--peer",
-                LOOPBACK + ports.get(1)));
+        String cluster = addresses();
+        prepare(id, FreePorts.find(2), () -> joinArguments(id, cluster, options));
+        writeSettingsOfAddedNode(id);
+        return id;
+    }
+
+    private List<String> joinArguments(int id, String cluster, String... options) {
+        List<String> join = new ArrayList<>(
+                List.of("join", "--cluster", cluster, "--client", address(id), "--peer", LOOPBACK + peerPort(id)));
         join.addAll(List.of(options));
-        prepare(id, ports, join);
+        return join;
+    }
+
+    /** Gives a node from {@link #addNode} another peer port, from its next start on. The caller updates the member list. */
+    public void changePeerPort(int id) throws IOException {
+        Node node = nodes.get(id);
+        nodes.put(id, new Node(node.clientPort, FreePorts.find(1).get(0), node.process, node.probe));
+        writeSettingsOfAddedNode(id);
+    }
+
+    private void writeSettingsOfAddedNode(int id) throws IOException {
         // A node that joins needs the list only to reach the others through relays.
         writeSettings(id, surroundings == Surroundings.PLAIN ? List.of() : members(id));
-        return id;
     }
 
     /** Stops a node that was removed from the cluster, and leaves it out of {@link #ids}. Its files stay. */

@@ -1,6 +1,7 @@
 package io.tenure.bench.fault.chaos;
 
 import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.NodeOutput;
 import io.tenure.bench.process.ProcessCluster;
 import io.tenure.bench.process.Surroundings;
 import io.tenure.bench.relay.RelayNet;
@@ -8,6 +9,7 @@ import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -107,6 +109,22 @@ public final class ChaosCluster implements AutoCloseable {
     int addReplacementOf(int member) throws IOException {
         mount(processes.nextId());
         return processes.addNode("--replaces", Integer.toString(member));
+    }
+
+    /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
+    List<String> bypassedRelays() {
+        List<String> bypassed = new ArrayList<>();
+        for (int from : processes.ids()) {
+            NodeOutput output = NodeOutput.ofAlways(processes, from);
+            for (int to : processes.ids()) {
+                String direct = "connected to node " + to + " at 127.0.0.1:" + processes.peerPort(to);
+                if (output.lines().stream().anyMatch(line -> line.endsWith(direct))) {
+                    bypassed.add("node " + from + " " + direct
+                            + " and not through the relay, so network faults may have missed it");
+                }
+            }
+        }
+        return bypassed;
     }
 
     /** Whether nodes can have file systems of their own here, below this folder. */

@@ -73,6 +73,7 @@ final class MemberFaults {
     }
 
     private String replace(int old) throws IOException, InterruptedException {
+        useRelays();
         int added = arena.machines().addReplacementOf(old);
         links.slowDown();
         cluster.start(added);
@@ -87,8 +88,9 @@ final class MemberFaults {
         arena.net().heal();
         cluster.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList(), Arena.PATIENCE);
         cluster.retire(old);
+        // The others know the port with which it joined, and would try it whenever its relay is cut.
+        cluster.changePeerPort(added);
         useRelays();
-        // The others are connected to it directly until it restarts.
         processes.restarted(added);
         return "node " + old + " by node " + added + "; " + broken;
     }
