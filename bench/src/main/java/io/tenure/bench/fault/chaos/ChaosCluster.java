@@ -27,6 +27,9 @@ public final class ChaosCluster implements AutoCloseable {
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
     private final Map<Integer, Integer> relayPorts = new TreeMap<>();
     private final Map<Integer, Integer> httpPorts = new TreeMap<>();
+    /** For each node that was added, its output since it has been behind its relay. */
+    private final Map<Integer, NodeOutput> outputsBehindRelay = new TreeMap<>();
+
     private final Path folder;
     private final boolean smallDisks;
     private final ProcessCluster processes;
@@ -111,11 +114,19 @@ public final class ChaosCluster implements AutoCloseable {
         return processes.addNode("--replaces", Integer.toString(member));
     }
 
+    /**
+     * Notes that an added node has restarted behind its relay. A node can join only with the port that it listens on, so until now its
+     * peers have connected to it directly, and it has learned their real ports from them.
+     */
+    void onRestartedBehindRelay(int id) {
+        outputsBehindRelay.put(id, NodeOutput.fromNow(processes, id));
+    }
+
     /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
     List<String> bypassedRelays() {
         List<String> bypassed = new ArrayList<>();
         for (int from : processes.ids()) {
-            NodeOutput output = NodeOutput.ofAlways(processes, from);
+            NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.ofAlways(processes, from));
             for (int to : processes.ids()) {
                 String direct = "connected to node " + to + " at 127.0.0.1:" + processes.peerPort(to);
                 if (output.lines().stream().anyMatch(line -> line.endsWith(direct))) {

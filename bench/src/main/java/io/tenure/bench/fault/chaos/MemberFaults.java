@@ -92,6 +92,7 @@ final class MemberFaults {
         cluster.changePeerPort(added);
         useRelays();
         processes.restarted(added);
+        arena.machines().onRestartedBehindRelay(added);
         return "node " + old + " by node " + added + "; " + broken;
     }
 
