@@ -147,7 +147,7 @@ public final class Chaos {
         if (plan.readLeases() && holders.served() == 0) {
             violations.add("no read was served under a read lease, so this run has not checked read leases");
         }
-        violations.addAll(arena.machines().bypassedRelays());
+        violations.addAll(arena.machines().relayBypasses());
         History history = arena.tally().history();
         violations.addAll(mixed.problems(arena.archive(), history));
         return new Result(

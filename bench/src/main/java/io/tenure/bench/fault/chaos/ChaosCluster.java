@@ -23,6 +23,8 @@ public final class ChaosCluster implements AutoCloseable {
     /** Goes among the limits in the settings of nodes that have no file systems of their own, and disks to be filled. */
     public static final String QUOTA = "dataBytesMax: " + QuotaFill.BYTES_MAX;
 
+    private static final String CONNECTED = "connected to node ";
+
     private final RelayNet net;
     private final Map<Integer, SmallDisk> mounted = new TreeMap<>();
     private final Map<Integer, Integer> relayPorts = new TreeMap<>();
@@ -103,7 +105,7 @@ public final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** The address at which other nodes should reach this one. */
+    /** The address at which other nodes should reach this one. The first call opens the relay, so the node's peer port must be final. */
     String relayAddress(int id) throws IOException {
         return "127.0.0.1:" + relayPort(id, processes.peerPort(id));
     }
@@ -116,19 +118,23 @@ public final class ChaosCluster implements AutoCloseable {
 
     /**
      * Notes that an added node has restarted behind its relay. A node can join only with the port that it listens on, so until now its
-     * peers have connected to it directly, and it has learned their real ports from them.
+     * peers have connected to it directly, and it has learned their real ports from them. Cuts may have missed those links.
      */
     void onRestartedBehindRelay(int id) {
         outputsBehindRelay.put(id, NodeOutput.fromNow(processes, id));
     }
 
     /** Describes each node that has reached a current member without its relay. No cut or delay applies to such a connection. */
-    List<String> bypassedRelays() {
+    List<String> relayBypasses() {
         List<String> bypassed = new ArrayList<>();
         for (int from : processes.ids()) {
             NodeOutput output = outputsBehindRelay.getOrDefault(from, NodeOutput.ofAlways(processes, from));
+            if (!NodeOutput.ofAlways(processes, from).says(CONNECTED)) {
+                bypassed.add("node " + from + " has never logged \"" + CONNECTED.strip()
+                        + "\", so its connections cannot be checked");
+            }
             for (int to : processes.ids()) {
-                String direct = "connected to node " + to + " at 127.0.0.1:" + processes.peerPort(to);
+                String direct = CONNECTED + to + " at 127.0.0.1:" + processes.peerPort(to);
                 if (output.lines().stream().anyMatch(line -> line.endsWith(direct))) {
                     bypassed.add("node " + from + " " + direct
                             + " and not through the relay, so network faults may have missed it");

@@ -27,14 +27,17 @@ final class MemberFaults {
     }
 
     String replaceLeader() throws IOException, InterruptedException {
+        useRelays();
         return replace(arena.leader().id());
     }
 
     String replaceFollower() throws IOException, InterruptedException {
+        useRelays();
         return replace(arena.otherThan(arena.leader().id()));
     }
 
     String replaceDead() throws IOException, InterruptedException {
+        useRelays();
         int dead = arena.otherThan(-1);
         cluster.kill(dead);
         return replace(dead);
@@ -72,8 +75,8 @@ final class MemberFaults {
         return "stopped";
     }
 
+    /** Call {@link #useRelays} first, or the join would write the leader's real port into the log. */
     private String replace(int old) throws IOException, InterruptedException {
-        useRelays();
         int added = arena.machines().addReplacementOf(old);
         links.slowDown();
         cluster.start(added);
@@ -88,7 +91,8 @@ final class MemberFaults {
         arena.net().heal();
         cluster.awaitVoters(cluster.ids().stream().filter(id -> id != old).toList(), Arena.PATIENCE);
         cluster.retire(old);
-        // The others know the port with which it joined, and would try it whenever its relay is cut.
+        // Peers remember the port that the new node joined with, and would dial it when the relay is cut.
+        // So move the node to a port that only its relay knows.
         cluster.changePeerPort(added);
         useRelays();
         processes.restarted(added);
@@ -106,7 +110,7 @@ final class MemberFaults {
         };
     }
 
-    /** A node enters its own address into the log, and that address would lead past every later cut. */
+    /** Enters the relay address of each member into the log, because a member's real address would lead past every later cut. */
     void useRelays() throws IOException {
         try (TenureClient client =
                 TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(Arena.PATIENCE))) {
