@@ -49,6 +49,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Maven resolves this jar even if it compiles no tests, so an empty one must exist then. -->
+              <skip>false</skip>
               <includes>
                 <include>**/TestCertificates*</include>
               </includes>
