@@ -5,7 +5,7 @@
 
   <groupId>io.tenure</groupId>
   <artifactId>tenure</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Tenure</name>
   <description>A geo-distributed key-value store: Raft with leader leases and logs that people can read.</description>
@@ -110,14 +110,14 @@
     <test.jdk.flags/>
     <!-- Most tests end before the second compiler has earned the processor time that it takes. -->
     <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
-    <slow.jvm>${test.jvm}</slow.jvm>
+    <full.jvm>${test.jvm}</full.jvm>
 
-    <!-- Switches; the profiles `fast` and `lint-skip` turn them. -->
+    <!-- The profiles at the end of this file change these. -->
     <shade.skip>false</shade.skip>
-    <!-- Tests that `mvn test` leaves to `mvn verify`; none with -Dslow.group=, so that -Dtest finds them, too. -->
-    <slow.group>slow</slow.group>
-    <!-- End-to-end tests that `mvn verify` leaves out; none with -Dlong.group=. -->
-    <long.group>long</long.group>
+    <full.skip>true</full.skip>
+    <excluded.tags>full</excluded.tags>
+    <!-- The classes named *IT that run. They need the packaged jars. -->
+    <packaged.tests>GettingStartedIT</packaged.tests>
     <lint.fail>true</lint.fail>
     <!-- Generated code is not ours to lint. -->
     <errorprone.flags>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</errorprone.flags>
@@ -480,6 +480,11 @@
           </configuration>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>${build-helper-maven-plugin.version}</version>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
@@ -490,27 +495,11 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>${lint.fail}</failOnWarning>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- Without `processing`: it complains of every annotation that no processor claims. -->
-              <arg>-Xlint:all,-processing</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- A concatenation that is linked when it first runs takes milliseconds, on the network thread for one. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
 
@@ -520,30 +509,33 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>-XX:+UseParallelGC ${test.jvm} ${test.opens} ${test.jdk.flags}</argLine>
-            <!-- Some compute while the others wait for a timer or a process. -->
-            <forkCount>3</forkCount>
+            <!-- Many tests start a cluster, and more than two clusters overload two cores. -->
+            <forkCount>2</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <!-- A test that would wait for ever fails instead. -->
+              <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
           </configuration>
           <executions>
-            <!-- `mvn test` answers who has changed a line; what takes long, or needs the packaged jars, is for `mvn verify`. -->
             <execution>
               <id>default-test</id>
               <configuration>
-                <excludedGroups>${slow.group}</excludedGroups>
+                <excludedGroups>${excluded.tags}</excludedGroups>
               </configuration>
             </execution>
             <execution>
-              <id>slow</id>
+              <id>full</id>
               <phase>integration-test</phase>
               <goals>
                 <goal>test</goal>
               </goals>
               <configuration>
-                <skip>${shade.skip}</skip>
-                <groups>slow</groups>
+                <skip>${full.skip}</skip>
+                <groups>full</groups>
                 <!-- A class can have tests in both executions, and .ci/check-skips needs both reports. -->
-                <reportNameSuffix>slow</reportNameSuffix>
-                <argLine>-XX:+UseParallelGC ${slow.jvm} ${test.opens} ${test.jdk.flags}</argLine>
+                <reportNameSuffix>full</reportNameSuffix>
+                <argLine>-XX:+UseParallelGC ${full.jvm} ${test.opens} ${test.jdk.flags}</argLine>
               </configuration>
             </execution>
           </executions>
@@ -664,6 +656,79 @@
   </build>
 
   <profiles>
+    <!-- All tests, as CI runs them. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <full.skip>false</full.skip>
+        <packaged.tests>*IT</packaged.tests>
+      </properties>
+    </profile>
+    <!-- A test that -Dtest names runs whatever its tag is. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tags/>
+      </properties>
+    </profile>
+    <!-- -DskipTests builds Tenure for use, so it compiles no tests and runs no linter. -->
+    <profile>
+      <id>for-use</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <failOnWarning>${lint.fail}</failOnWarning>
+                <compilerArgs combine.children="append">
+                  <!-- Without `processing`: it complains of every annotation that no processor claims. -->
+                  <arg>-Xlint:all,-processing</arg>
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- The systems that bench/compare.sh runs beside Tenure; never part of the default build. -->
     <profile>
       <id>peers</id>

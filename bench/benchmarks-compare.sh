@@ -4,13 +4,11 @@
 #   bench/benchmarks-compare.sh BEFORE.json AFTER.json
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 jar="$root/bench/target/bench.jar"
-if [ ! -f "$jar" ] || [ -n "$(cd "$root" && find bench/pom.xml bench/src/main -newer "$jar" -type f | head -n 1)" ]; then
-  echo "building" >&2
-  (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl bench -am >&2) || exit 2
-  touch "$jar"
-fi
+build_if_outdated bench || exit 2
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi

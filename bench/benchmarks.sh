@@ -10,10 +10,8 @@
 # files against each other.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
-
-newer_source() { # than JAR
-  (cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main bench/src/main -newer "$1" -type f | head -n 1)
-}
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 out="$root/bench/target/benchmarks.json"
 if [ "${1:-}" = "--out" ]; then
@@ -26,11 +24,7 @@ if [ "${1:-}" = "--out" ]; then
 fi
 
 jar="$root/bench/target/benchmarks.jar"
-if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then
-  echo "building" >&2
-  (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl bench -am >&2) || exit 2
-  touch "$jar"
-fi
+build_if_outdated benchmarks || exit 2
 
 case " $* " in
   *" -foe "*) ;;

@@ -10,20 +10,10 @@
 # Exit code 0: nothing found; 1: a violation, and the data stays; 2: it could not run. It needs no root.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
-newer_source() { # than JAR
-  (cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main bench/src/main -newer "$1" -type f | head -n 1)
-}
-
-build=""
-for jar in "$root/node/target/node.jar" "$root/bench/target/bench.jar"; do
-  if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then build=1; fi
-done
-if [ -n "$build" ]; then
-  echo "building" >&2
-  (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node,bench -am >&2) || exit 2
-  touch "$root/node/target/node.jar" "$root/bench/target/bench.jar"
-fi
+build_if_outdated node bench || exit 2
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi

@@ -25,6 +25,8 @@
 # Exit codes: 0 if no figure is worse, 1 if one is worse, 2 if the comparison could not run.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 fail() {
   echo "compare-builds.sh: $1" >&2
@@ -45,18 +47,6 @@ clean_up() {
   trap '' INT TERM HUP
   if [ -n "$child" ] && kill "$child" 2> /dev/null; then wait "$child" || true; fi
   rm -rf "$work"
-}
-
-build() { # CHECKOUT MODULE
-  command -v mvn > /dev/null || fail "mvn was not found; install Maven to build $1"
-  run mvn -B -q -ntp -f "$1/pom.xml" package -DskipTests -Dmaven.javadoc.skip=true -Dspotless.check.skip=true -pl "$2" -am >&2 ||
-    fail "the build in $1 failed; see Maven's output above"
-}
-
-is_outdated() { # JAR PATHS...
-  local jar="$1"
-  shift
-  [ ! -f "$jar" ] || [ -n "$(cd "$root" && find pom.xml ./*/pom.xml {protocol,client,node}/src/main "$@" -newer "$jar" -type f)" ]
 }
 
 for argument in "$@"; do
@@ -91,18 +81,11 @@ trap 'exit 129' HUP
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-node_jar="$root/node/target/node.jar"
 bench_jar="$root/bench/target/bench.jar"
-if is_outdated "$node_jar" || is_outdated "$bench_jar" bench/src/main deploy/jvm.options; then
-  echo "Building this checkout." >&2
-  build "$root" bench
-  touch "$node_jar" "$bench_jar"
-fi
+build_if_outdated node bench || fail "the build of this checkout failed"
 if [ -n "$commit" ]; then
   echo "Building $baseline." >&2
   baseline="$work/checkout"
-  mkdir "$baseline"
-  git -C "$root" archive "$commit" | tar -x -C "$baseline" || fail "commit $commit could not be extracted to $baseline"
-  build "$baseline" node
+  build_commit "$commit" "$baseline" || fail "commit $commit could not be built"
 fi
 run "$java" -XX:+UseParallelGC -Djava.io.tmpdir="$work" -jar "$bench_jar" compare-builds "$baseline/node/target/node.jar" "$@"

@@ -23,18 +23,11 @@
 # with the reason. Exit code 0: measured; 1: bad arguments, or nothing could be measured; 2: it could not be built or started.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 me="compare.sh"
 # shellcheck source=bench/etcd.sh
 . "$root/bench/etcd.sh"
-
-newer_source() { # than JAR
-  (cd "$root" && find pom.xml ./*/pom.xml bench/peers/pom.xml protocol/src client/src/main node/src/main bench/src/main \
-    bench/peers/src/main -newer "$1" -type f | head -n 1)
-}
-
-build() {
-  (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -Dspotless.check.skip=true "$@" >&2)
-}
 
 wants_etcd() { # ARGUMENTS...
   while [ $# -gt 0 ]; do
@@ -47,7 +40,6 @@ wants_etcd() { # ARGUMENTS...
   done
 }
 
-node="$root/node/target/node.jar"
 bench="$root/bench/target/bench.jar"
 peers="$root/bench/peers/target/peers.jar"
 redis=""
@@ -61,24 +53,11 @@ if [ -n "$help" ] && [ ! -f "$bench" ]; then
   sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$0"
   exit 0
 fi
-jars=("$node" "$bench")
-if [ -z "$redis" ]; then jars+=("$peers"); fi
-stale=""
-for jar in "${jars[@]}"; do
-  if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then stale=1; fi
-done
-if [ -n "$stale" ] && [ -z "$help" ]; then
-  echo "building" >&2
-  if [ -n "$redis" ]; then
-    build || exit 2
-    touch "${jars[@]}"
-  elif rm -f "$peers" && build -Ppeers; then
-    touch "${jars[@]}"
-  else
-    echo "compare.sh: the other systems could not be built; building Tenure alone" >&2
-    build || exit 2
-  fi
+if [ -z "$help$redis" ] && ! build_if_outdated node bench peers; then
+  echo "compare.sh: the other systems could not be built; building Tenure alone" >&2
+  rm -f "$peers"
 fi
+[ -n "$help" ] || build_if_outdated node bench || exit 2
 comparison=compare
 if [ -n "$redis" ]; then
   comparison=compare-redis

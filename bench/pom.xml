@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>bench</artifactId>
@@ -31,6 +31,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>node</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -83,6 +84,24 @@
       </resource>
     </resources>
     <plugins>
+      <!-- The history checker and the other classes that bench.jar shares with the node's tests. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>harness</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../node/src/harness/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -101,9 +120,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- A test that waits for ever fails instead. At the same time run only tests of classes that say so. -->
+            <!-- At the same time run only tests of classes that say so. -->
             <configurationParameters>
-              junit.jupiter.execution.timeout.default = 5 m
               junit.jupiter.execution.parallel.enabled = true
             </configurationParameters>
           </properties>
@@ -119,11 +137,8 @@
             <configuration>
               <skip>${shade.skip}</skip>
               <includes>
-                <include>**/*IT.java</include>
+                <include>**/${packaged.tests}.java</include>
               </includes>
-              <excludedGroups>${long.group}</excludedGroups>
-              <!-- These tests spend half of their time waiting for timers and processes. -->
-              <forkCount>3</forkCount>
               <!-- The longest tests are in the package deploy. If one of them came last, it would run alone. -->
               <runOrder>alphabetical</runOrder>
             </configuration>
@@ -133,6 +148,16 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <filters combine.children="append">
+            <filter>
+              <artifact>io.tenure:node</artifact>
+              <excludes>
+                <exclude>logback.xml</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
         <executions>
           <execution>
             <id>bench</id>

@@ -39,6 +39,8 @@
 # Writes geo.md, geo.html, geo.json, geo.png, summary.png and geo.hlog (histograms). Exit code 0: measured; 1: it could not be.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 me="run-geo.sh"
 # shellcheck source=deploy/ssh/common.sh
 . "$root/deploy/ssh/common.sh"
@@ -49,21 +51,7 @@ usage() { # the lines at the top
   sed -n '2,/^set /p' "${BASH_SOURCE[0]}" | sed -n 's/^# \{0,1\}//p'
 }
 
-is_stale() { # JAR MODULE...: of which it is made
-  local jar="$1" sources=(pom.xml) module
-  shift
-  for module in "$@"; do sources+=("$module/pom.xml" "$module/src/main"); done
-  [ ! -f "$jar" ] || [ -n "$(cd "$root" && find "${sources[@]}" -newer "$jar" -type f | head -n 1)" ]
-}
-
-build() {
-  local node="$root/node/target/node.jar" kv="$root/client/target/kv.jar" bench="$root/bench/target/bench.jar"
-  if is_stale "$node" protocol node || is_stale "$kv" protocol client || is_stale "$bench" protocol client node bench; then
-    echo "building" >&2
-    (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node,client,bench -am >&2) || exit 1
-    touch "$node" "$kv" "$bench"
-  fi
-}
+build() { build_if_outdated node kv bench || fail "the build failed"; }
 
 find_java() {
   java=java

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>client</artifactId>
@@ -73,6 +73,8 @@
         <executions>
           <execution>
             <id>attach-sources</id>
+            <!-- Only an installed SDK needs its sources and Javadoc, so `mvn package` does not wait for them. -->
+            <phase>verify</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -85,6 +87,7 @@
         <executions>
           <execution>
             <id>attach-javadoc</id>
+            <phase>verify</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -122,8 +125,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests mostly wait for time-outs. -->
-          <forkCount>3</forkCount>
           <properties>
             <!-- At the same time run only tests of classes that say so. -->
             <configurationParameters>
@@ -144,7 +145,7 @@
             <configuration>
               <skip>${shade.skip}</skip>
               <includes>
-                <include>**/*IT.java</include>
+                <include>**/${packaged.tests}.java</include>
               </includes>
               <systemPropertyVariables>
                 <maven.home>${maven.home}</maven.home>

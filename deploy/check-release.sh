@@ -19,7 +19,7 @@ git clone -q "$url" "$work/first"
 (
   umask 077
   git clone -q "$url" "$work/second clone"
-  cd "$work/second clone" && TZ=Asia/Tokyo mvn -B -q package -pl deploy -am -Dmaven.test.skip=true
+  cd "$work/second clone" && TZ=Asia/Tokyo mvn -B -q package -DskipTests -pl deploy -am
 )
 cat "$work"/*/deploy/target/*.sha256
 if ! cmp "$work"/first/deploy/target/*.tar.gz "$work/second clone"/deploy/target/*.tar.gz; then

@@ -9,7 +9,10 @@
 #
 # Exit code 0: nothing found; 1: something is, with the input as a line for the corpus; 2: bad arguments.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+cd "$root"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 targets() {
   sed -n '/^public enum/,/;$/s/^ *\([A-Z_]*\)[,;]$/\1/p' node/src/test/java/io/tenure/fuzz/FuzzTarget.java |
@@ -27,11 +30,7 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 if [ "${1:-}" = ports ]; then
   shift
   jar=bench/target/bench.jar
-  if [ ! -f "$jar" ] || [ -n "$(find pom.xml */pom.xml */src/main node/src/test/java -newer "$jar" -type f | head -n 1)" ]; then
-    echo "building" >&2
-    mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true >&2
-    touch "$jar"
-  fi
+  build_if_outdated node bench
   exec "$java" -jar "$jar" fuzz-ports --node-jar node/target/node.jar "$@"
 fi
 
@@ -53,5 +52,5 @@ if [ "$target" != all ] && ! targets | grep -qx -- "$target"; then
   exit 2
 fi
 
-mvn -B -q -ntp test -Dfast -pl node -am -Dtest='FuzzTest#longRunFindsNothing' -Dsurefire.failIfNoSpecifiedTests=false \
-  -Dfuzz.name="$target" -Dfuzz.minutes="$minutes" -Dfuzz.keep="$keep"
+mvn -B -q -ntp test -Dfast -Dlint.skip -pl node -am -Dtest='FuzzTest#longRunFindsNothing' -Dsurefire.failIfNoSpecifiedTests=false \
+  -Dfuzz.name="$target" -Dfuzz.minutes="$minutes" -Dfuzz.keep="$keep" -Djunit.jupiter.execution.timeout.mode=disabled

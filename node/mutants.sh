@@ -11,7 +11,10 @@
 # TENURE_TEST_CLASSPATH: the libraries of the node's tests. If it is set, Maven does not run, and the classes in */target
 # must be up to date. Each Maven run of this script leaves a suitable value in node/target/test.classpath.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+cd "$root"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 for argument in "$@"; do
   if [ "$argument" != --explored ] && [ ! -f "node/src/test/mutants/$argument.mutant" ]; then
@@ -23,13 +26,8 @@ done
 
 libraries=${TENURE_TEST_CLASSPATH:-}
 if [ -z "$libraries" ]; then
-  list=node/target/test.classpath
-  if [ ! -f "$list" ] || [ -n "$(find pom.xml ./*/pom.xml protocol/src client/src node/src/main node/src/test/java node/src/test/resources -newer "$list" | head -n 1)" ]; then
-    echo "building" >&2
-    mvn -B -q -ntp test-compile dependency:build-classpath -Dfast -Dmdep.outputFile=target/test.classpath -pl node -am >&2
-    touch "$list"
-  fi
-  libraries=$(cat "$list")
+  build_if_outdated tests
+  libraries=$(cat node/target/test.classpath)
 fi
 
 java=java

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>node</artifactId>
@@ -17,7 +17,7 @@
     <main.class>io.tenure.server.cli.Main</main.class>
     <console.vendor>${project.build.outputDirectory}/io/tenure/api/http/console/vendor</console.vendor>
     <!-- The simulator needs the optimizing compiler and a large young generation. Less inlining halves the compiler's work. -->
-    <slow.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</slow.jvm>
+    <full.jvm>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -XX:InitialRAMPercentage=12 -XX:NewRatio=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</full.jvm>
   </properties>
 
   <dependencies>
@@ -134,6 +134,24 @@
 
   <build>
     <plugins>
+      <!-- The history checker and the other classes that bench.jar shares with the node's tests. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>harness</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/harness/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Only the files that the console loads go into the jar, each library with its license. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -187,12 +205,16 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The history checker of the tests also judges what bench records. -->
+          <!-- The tests of bench write their logs with LogFileListener, too. -->
           <execution>
             <id>attach-tests</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Maven resolves this jar even if it compiles no tests, so an empty one must exist then. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

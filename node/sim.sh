@@ -11,14 +11,13 @@
 # TENURE_SIM_CLASSES: a directory of classes that take the place of the product's own.
 # TENURE_SIM_JVM: one more option for the JVM. TENURE_SIM_MAIN: another class to run.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+cd "$root"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 jar=node/target/node.jar
-if [ ! -f "$jar" ] || [ -n "$(find pom.xml */pom.xml protocol/src client/src node/src/main node/src/test/java -newer "$jar" -type f | head -n 1)" ]; then
-  echo "building" >&2
-  mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node -am >&2
-  touch "$jar"
-fi
+build_if_outdated node tests
 
 java=java
 if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOME/bin/java"; fi

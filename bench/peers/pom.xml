@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenure</groupId>
     <artifactId>tenure</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -49,18 +49,6 @@
       <artifactId>bench</artifactId>
       <version>${project.version}</version>
       <!-- The load generator alone: what Tenure itself stands on has no place beside what the others stand on. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- The types of recorded operations. -->
-    <dependency>
-      <groupId>io.tenure</groupId>
-      <artifactId>node</artifactId>
-      <type>test-jar</type>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -151,11 +139,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <properties>
-            <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
-          </properties>
-        </configuration>
         <executions>
           <execution>
             <id>processes</id>
@@ -186,11 +169,9 @@
               <outputFile>${project.build.directory}/peers.jar</outputFile>
               <filters combine.children="append">
                 <filter>
-                  <artifact>io.tenure:node:test-jar:*</artifact>
+                  <artifact>io.tenure:bench</artifact>
                   <excludes>
-                    <!-- How the product's tests log. -->
-                    <exclude>logback*.xml</exclude>
-                    <exclude>junit-platform.properties</exclude>
+                    <exclude>logback.xml</exclude>
                   </excludes>
                 </filter>
               </filters>

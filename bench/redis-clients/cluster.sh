@@ -51,9 +51,8 @@ make_work_folder() {
   trap 'exit 2' INT TERM HUP
 }
 
-newer_source() { # than JAR
-  (cd "$root" && find pom.xml ./*/pom.xml protocol/src client/src/main node/src/main -newer "$1" -type f)
-}
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 provide_jar() {
   if [ -n "$jar" ]; then
@@ -61,11 +60,7 @@ provide_jar() {
     return
   fi
   jar="$root/node/target/node.jar"
-  if [ ! -f "$jar" ] || [ -n "$(newer_source "$jar")" ]; then
-    echo "building" >&2
-    (cd "$root" && mvn -B -q -ntp package -DskipTests -Dmaven.javadoc.skip=true -pl node -am >&2) || exit 2
-    touch "$jar"
-  fi
+  build_if_outdated node || exit 2
 }
 
 # Below the range from which the system gives ports to outgoing connections, so that none is taken before its node listens.

@@ -14,6 +14,8 @@ me="up.sh"
 . "$here/settings.sh"
 # shellcheck source=deploy/lib/jvm-options.sh
 . "$here/../lib/jvm-options.sh"
+# shellcheck source=deploy/build.sh
+. "$root/deploy/build.sh"
 
 usage() {
   cat << 'END'
@@ -160,36 +162,7 @@ command -v "$java" > /dev/null || fail "Java was not found. Install Java 17 or l
 
 node_jar="$root/node/target/node.jar"
 kv_jar="$root/client/target/kv.jar"
-
-outdated() { # JAR MODULE...: whether it is missing, or older than a source file of these modules
-  jar="$1"
-  shift
-  [ -e "$jar" ] || return 0
-  for module in "$@"; do
-    newer="$(find "$root/pom.xml" "$root/$module/pom.xml" "$root/$module/src/main" -newer "$jar" -type f | head -n 1)"
-    [ -z "$newer" ] || return 0
-  done
-  return 1
-}
-
-build() {
-  say "Building (the first time takes a few minutes) ..."
-  begun="$(mktemp)"
-  (cd "$root" && mvn -q package -pl client,node -am -Dmaven.test.skip=true -Dmaven.source.skip -Dmaven.javadoc.skip) || fail "the build failed"
-  # Maven does not rewrite a jar whose sources are newer but unchanged, so the next start would build again.
-  touch -r "$begun" "$node_jar" "$kv_jar"
-  rm -f "$begun"
-}
-
-if outdated "$node_jar" protocol client node || outdated "$kv_jar" protocol client; then
-  if command -v mvn > /dev/null; then
-    build
-  elif [ -e "$node_jar" ] && [ -e "$kv_jar" ]; then
-    say "Some sources are newer than the jars, but mvn was not found. Using the existing jars."
-  else
-    fail "mvn was not found. The build needs Maven 3.8 or later."
-  fi
-fi
+build_if_outdated node kv || fail "the build failed"
 
 local_jvm_options "$here/../jvm.options" "${JAVA_OPTS:-} ${TENURE_JAVA_OPTS:-}" "$nodes"
 read -r -a node_jvm <<< "$jvm_options"

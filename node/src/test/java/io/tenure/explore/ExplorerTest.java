@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small scopes, explored to the end; and that what makes states equal is sound. */
-@Tag("slow")
+@Tag("full")
 class ExplorerTest {
     private static final long NANOS_MAX = 600_000_000_000L;
 

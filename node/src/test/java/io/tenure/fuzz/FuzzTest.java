@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The kept corpus of each target, and a short run of the fuzzer over all of them. {@code node/fuzz.sh} runs longer. */
-@Tag("slow")
+@Tag("full")
 class FuzzTest {
     private static final int SHORT_RUN_SECONDS = 8;
     private static final int KEPT_BYTES_MAX = 512;

@@ -39,7 +39,7 @@ final class MutantPatchesTest {
         mutant.killer().checkExists(CHECKOUT);
     }
 
-    @Tag("slow")
+    @Tag("full")
     @ParameterizedTest(name = "{0}")
     @MethodSource("names")
     void compiles(String name, @TempDir Path classes) throws IOException {

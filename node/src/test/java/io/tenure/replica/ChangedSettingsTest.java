@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestFactory;
  * The table of {@code docs/configuration.md}, row by row: members differ in the setting, a leader goes, every node is started again with the
  * other value, in turn and all at once. Nothing acknowledged is lost or hidden by that, and no repeated write takes effect twice.
  */
-@Tag("slow")
+@Tag("full")
 final class ChangedSettingsTest {
     private static final Path TABLE = Path.of("..", "docs", "configuration.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Za-z.\\[\\]]+)` \\|");

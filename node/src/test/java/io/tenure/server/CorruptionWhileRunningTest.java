@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Bits flip in files of nodes that run, on a real disk with real sockets: the scrub finds them, and the node mends itself from
  * its peers in the same process, unaided.
  */
-@Tag("slow")
+@Tag("full")
 class CorruptionWhileRunningTest {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of a start whose port for Redis or HTTP is another program's. */
-@Tag("slow")
+@Tag("full")
 final class OptionalPortsTest {
     @TempDir
     private Path folder;

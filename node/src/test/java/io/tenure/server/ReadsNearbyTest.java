@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads that a follower answers, with whole nodes and the SDK. */
-@Tag("slow")
+@Tag("full")
 class ReadsNearbyTest {
     private static final int NODES = 3;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whole nodes in one JVM, on a real disk and real sockets, with both kinds of threading. */
-@Tag("slow")
+@Tag("full")
 class TenureNodeTest {
     @TempDir
     private Path folder;

@@ -47,7 +47,7 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void nothingIsFoundInManyRuns() {
         check(LongStream.concat(LongStream.range(FIRST_SEEDS, SEEDS), LongStream.of(REGRESSIONS)));
     }
@@ -88,7 +88,7 @@ class SimulationTest {
 
     /** The assumption that everything about leases rests on: one that did not matter would not be one. */
     @Test
-    @Tag("slow")
+    @Tag("full")
     void clocksBeyondTheBoundBreakLeases() {
         String failure = "";
         for (long seed = 0; seed < 30 && failure.isEmpty(); seed++) {
@@ -113,7 +113,7 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void theSameSeedTellsTheSameStory() {
         List<Long> digests = new ArrayList<>();
         for (long seed = 100; seed < 104; seed++) {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,7 +94,6 @@ final class GcpClusterIT {
     }
 
     @Test
-    @Tag("long")
     void certificatesAreRenewedAndMachinesReplacedAndUpgraded() throws Exception {
         run("deploy/gcp/cluster.sh make");
         run("deploy/gcp/cluster.sh deploy --secure --jvm '-Xmx128m -XX:TieredStopAtLevel=1'");

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What deploy/gcp/cluster.sh asks of gcloud, by a stand-in that refuses what it does not know. Most of it is waiting for bash. */
-@Tag("slow")
+@Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
 final class GcpScriptsTest {
     private static final String SCRIPT = "deploy/gcp/cluster.sh";

@@ -14,7 +14,6 @@ import java.util.Base64;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,7 +93,6 @@ final class RunGeoIT {
     }
 
     @Test
-    @Tag("long")
     void hostsOfAnInventoryAreMeasuredAndLeftAsTheyWere() throws Exception {
         startHosts();
         hosts.writeInventory();
@@ -128,7 +126,6 @@ final class RunGeoIT {
     }
 
     @Test
-    @Tag("long")
     void machinesAreMadeAndDeletedWhereThatIsAskedFor() throws Exception {
         startHosts();
         GcpClusterIT.provideMachines(hosts);

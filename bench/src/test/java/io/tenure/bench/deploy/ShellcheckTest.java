@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What shellcheck says of the scripts that deploy and measure; it finds what no test run comes through. Newer ones have more advice. */
-@Tag("slow")
+@Tag("full")
 final class ShellcheckTest {
     @TempDir
     Path scratch;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What deploy/local/up.sh decides before and after its nodes run, in a tree of its own with stand-ins for Maven and, where nodes
  * would start, for Java. Runs that start none end at a port that is taken.
  */
-@Tag("slow")
+@Tag("full")
 final class UpScriptTest {
     /** Ports 100 and 200 above it are those of node 0. */
     private static final int PEER_OFFSET = 100;
@@ -51,6 +51,7 @@ final class UpScriptTest {
     void plant() throws Exception {
         tree = scratch.resolve("tenure");
         for (String script : List.of(
+                "build.sh",
                 "local/up.sh",
                 "local/down.sh",
                 "local/common.sh",

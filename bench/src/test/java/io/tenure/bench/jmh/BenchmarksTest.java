@@ -30,7 +30,7 @@ final class BenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyBenchmarkRuns() throws Exception {
         assumeTrue(Folders.wrongWithDisk(DISK, "").isEmpty(), "the build's folder is on no disk");
         ChainedOptionsBuilder options = new OptionsBuilder()

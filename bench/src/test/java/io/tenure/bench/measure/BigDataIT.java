@@ -7,14 +7,12 @@ import io.tenure.bench.readme.Readme;
 import io.tenure.bench.readme.Shell;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its times mean nothing. */
 final class BigDataIT {
     @Test
-    @Tag("long")
     void nodesAreFilledOverwrittenRestartedAndWiped(@TempDir Path scratch) throws Exception {
         String command =
                 "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar bigdata --keys 40000 --value-size 2000"

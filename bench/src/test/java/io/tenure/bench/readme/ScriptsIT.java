@@ -20,7 +20,7 @@ final class ScriptsIT {
         for (Path out : List.of(before, after)) {
             Shell run = script("benchmarks.sh --out " + out + " EncodeBenchmark -p batch=1 -f 1 -wi 0 -i 2 -r 20ms");
             assertThat(run.exitCode()).as(run.output()).isZero();
-            assertThat(run.output()).doesNotContain("building", "Exception", "WARNING");
+            assertThat(run.output()).doesNotContain("Building", "Exception", "WARNING");
         }
         Shell comparison = script("benchmarks-compare.sh " + before + " " + after);
         assertThat(comparison.exitCode()).as(comparison.output()).isZero();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("full")
 final class RelayNetTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     /** Long enough for anything that is not held. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a node serves the console's files. bench/console.sh tests the console itself, in a browser. */
-@Tag("slow")
+@Tag("full")
 final class ConsoleRouteTest {
     private static final Path SOURCE = Path.of("src/main/resources/io/tenure/api/http/console");
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JSON routes of a cluster of three. Each response is also checked against the OpenAPI description. */
-@Tag("slow")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class HttpApiTest {
     private static final String JSON_TYPE = "Content-Type: application/json\r\n";

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What RFC 9110 and RFC 9112 ask of the port, byte by byte, at a single node. */
-@Tag("slow")
+@Tag("full")
 final class HttpProtocolTest {
     private static final String LAST = "GET / HTTP/1.1\r\nConnection: close\r\n\r\n";
     private static final String CHUNKED = "Transfer-Encoding: chunked\r\n\r\n";

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Authentication and rights on the HTTP port of a secured cluster of three. Clients connect to a follower unless a test says otherwise. */
-@Tag("slow")
+@Tag("full")
 final class HttpRightsTest {
     /** {@code headers} are complete lines. */
     private record Use(Need need, String line, String headers, String json) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins on the Redis and HTTP ports, each test with a cluster of its own. */
-@Tag("slow")
+@Tag("full")
 final class PortLoginsTest {
     @TempDir
     private Path directory;

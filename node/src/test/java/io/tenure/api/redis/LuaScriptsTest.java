@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lua scripts over sockets, at a cluster of three with real workers. */
-@Tag("slow")
+@Tag("full")
 final class LuaScriptsTest {
     private static final String LIMITER =
             "redis.call('set', KEYS[1], 0, 'EX', 1000, 'NX') local n = redis.call('incrby', KEYS[1], 1) redis.call('pttl', KEYS[1]) return n";

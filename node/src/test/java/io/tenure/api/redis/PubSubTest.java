@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Publications and keyspace notifications on real nodes. */
-@Tag("slow")
+@Tag("full")
 final class PubSubTest {
     private final List<RespClient> clients = new ArrayList<>();
     private ClusterWithPorts cluster;

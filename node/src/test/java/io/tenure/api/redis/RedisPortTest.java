@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Commands over sockets, at a cluster of three. */
-@Tag("slow")
+@Tag("full")
 final class RedisPortTest {
     /** Commands with their replies. Each of them may stand in a transaction. */
     private static final String STRINGS = """

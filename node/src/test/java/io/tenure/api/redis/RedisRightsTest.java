@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Authentication and rights on the Redis ports of a secured cluster of three. Clients connect to a follower unless a test says otherwise. */
-@Tag("slow")
+@Tag("full")
 final class RedisRightsTest {
     private static final String RELEASE =
             "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands with many keys, and the format upgrade that large atomic writes need. */
-@Tag("slow")
+@Tag("full")
 final class RedisSizesTest {
     private static final int KEYS = 10_000;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command line as a process, in a locale that knows ASCII alone. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("full")
 final class MainProcessTest {
     @TempDir
     Path folder;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle of the worker process. */
-@Tag("slow")
+@Tag("full")
 final class LuaEngineTest {
     private static final String ENDLESS = "redis.call('started') while true do end";
 

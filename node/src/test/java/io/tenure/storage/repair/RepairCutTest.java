@@ -54,7 +54,7 @@ final class RepairCutTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void noCrashBringsBackWhatIsCut() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         repair(whole);

@@ -55,7 +55,7 @@ final class RepairMoveTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void noCrashTakesTheEndOfTheLogAlong() {
         CrashDisk whole = damaged.afterCrash(Unforced.SURVIVES, new Random(1));
         assertThat(repair(whole)).isTrue();

@@ -60,7 +60,7 @@ final class RepairTailTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void linesWithoutRecordsAfterADamagedEntryAreKept() {
         int flips = 0;
         for (String file : List.of("logs.txt", "logs.idx")) {

@@ -132,7 +132,7 @@ final class JournalCrashTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void nothingAcknowledgedIsLostAtAnyCall() {
         CrashDisk whole = new CrashDisk();
         live(whole, new Known());

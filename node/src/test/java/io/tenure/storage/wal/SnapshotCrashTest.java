@@ -159,7 +159,7 @@ final class SnapshotCrashTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyCrashLeavesAWholeState() {
         CrashDisk whole = new CrashDisk();
         live(whole, new Known());

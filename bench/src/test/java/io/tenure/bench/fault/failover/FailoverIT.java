@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,6 @@ final class FailoverIT {
 
     /** {@code MigrationIT} has a shorter run of restarts and transfers under load. */
     @Test
-    @Tag("long")
     void leadersThatStopOrTransferLeadershipCauseNoError() throws Exception {
         play(false, Map.of(Scenario.STOP, 1, Scenario.TRANSFER, 2, Scenario.ROLLING, 1));
     }

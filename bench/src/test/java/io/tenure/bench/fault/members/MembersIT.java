@@ -11,7 +11,6 @@ import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.JvmOptions;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,6 @@ final class MembersIT {
     Path folder;
 
     @Test
-    @Tag("long")
     void noOperationFailsWhileTheClusterGrowsShrinksAndIsReplaced() throws Exception {
         Resizing.Result result = Resizing.run(plan(1, Resizing.SETTINGS), 300, 0.1, line -> {});
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("full")
 final class WanTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final int SILENCE_MILLIS = 300;

@@ -1,0 +1,11 @@
+<!-- The output of a benchmark is its report, so the SDK and nodes inside this process log only warnings. -Dtest.log names another level. -->
+<configuration>
+  <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n</pattern>
+    </encoder>
+  </appender>
+  <root level="${test.log:-WARN}">
+    <appender-ref ref="OUT"/>
+  </root>
+</configuration>
