@@ -3,19 +3,18 @@ package io.tenure.bench.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenure.bench.process.Await;
 import io.tenure.bench.process.ClassArchive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -25,10 +24,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The quick start of README.md, run as it stands; and that every other command on any page exists. */
+/**
+ * Runs the commands of README.md with the jars of this build, and checks that the commands on other pages exist. The script
+ * {@code .ci/check-quick-start} runs the quick start in an unbuilt checkout.
+ */
 final class ReadmeIT {
-    private static final List<Integer> PORTS =
-            List.of(7100, 7101, 7102, 7103, 7200, 7201, 7202, 7203, 7260, 7271, 7280);
     private static final int NODES = 3;
 
     /** Of node 1 for Redis Cluster, which the quick start does without: this test takes it. */
@@ -58,12 +58,9 @@ final class ReadmeIT {
             copy(Readme.ROOT.resolve(part), copy.resolve(part));
         }
         String script = Readme.read().blockAfter("<!-- quick start: run by a test as it stands -->", "sh");
-        // The ports are fixed, so two runs of this test on one machine come one after the other.
-        Path lock = Path.of(System.getProperty("java.io.tmpdir"), "tenure-default-ports.lock");
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.lock();
-            assertThat(PORTS.stream().filter(ReadmeIT::isTaken))
-                    .as("ports in use by another program; the quick start needs all of %s", PORTS)
+        try (DefaultPorts ports = new DefaultPorts()) {
+            assertThat(ports.inUse())
+                    .as("ports that the quick start needs, but another program uses")
                     .isEmpty();
             try (ServerSocket taken = new ServerSocket(TAKEN_PORT, 1, InetAddress.getLoopbackAddress())) {
                 Map<String, String> java =
@@ -76,24 +73,53 @@ final class ReadmeIT {
                                 "redis-cli -p 7260 set name1 Sam",
                                 "curl 127.0.0.1:7280/keys/name1",
                                 "http://127.0.0.1:7280/ui/");
-                checkOtherClients();
+                checkSdkExample();
+                checkOtherClients(copy);
                 checkMetricsAreServed();
                 checkChangesOfTheRunningCluster(copy, java);
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
                         .contains("node 0 stopped", "node 2 stopped", "node 3 stopped");
+                checkNodeStartedByHand(copy, ports);
             } finally {
                 if (Files.exists(copy.resolve("assignment"))) {
                     Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"));
                 }
             }
-            assertThat(PORTS.stream().filter(ReadmeIT::isTaken))
-                    .as("still listening after down.sh")
-                    .isEmpty();
+            assertThat(ports.inUse()).as("still listening after down.sh").isEmpty();
         }
         assumeTrue(
                 Shell.has("redis-cli") && Shell.has("curl"),
                 "no redis-cli or no curl on this machine; all other lines have run");
+    }
+
+    private void checkSdkExample() throws Exception {
+        Path program = Files.writeString(
+                scratch.resolve("Example.java"),
+                "import io.tenure.client.*; class Example { public static void main(String[] arguments) {\n%s}}"
+                        .formatted(Readme.read().blockAfter("## Use it", "java")));
+        String classPath = Readme.ROOT.resolve("client/target/kv.jar").toString();
+        Shell shell = Shell.run(scratch, scratch.resolve("out"), List.of("java", "-cp", classPath, program.toString()));
+        assertThat(shell.exitCode()).as(shell.output()).isZero();
+        assertThat(shell.output().lines()).contains("hello");
+    }
+
+    private void checkNodeStartedByHand(Path copy, DefaultPorts ports) throws Exception {
+        Path output = scratch.resolve("node.out");
+        Process node = new ProcessBuilder("bash", "-c", "exec " + Readme.read().blockAfter("## Use it", "sh"))
+                .directory(copy.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            Await.await(
+                    Duration.ofMinutes(1),
+                    () -> (!node.isAlive() || ports.inUse().contains(7200)) ? true : null,
+                    () -> "node 0 to listen");
+            assertThat(node.isAlive()).as(Files.readString(output)).isTrue();
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
     }
 
     private void checkChangesOfTheRunningCluster(Path copy, Map<String, String> java) throws Exception {
@@ -107,18 +133,18 @@ final class ReadmeIT {
                 .doesNotContain("node 1 started", "old file");
     }
 
-    private void checkOtherClients() throws Exception {
+    private void checkOtherClients(Path copy) throws Exception {
         List<String> lines = Readme.read()
                 .blockAfter("<!-- other clients: run by the same test -->", "sh")
                 .lines()
                 .toList();
-        List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace");
+        List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace", "name5", "OK");
         assertThat(lines).hasSameSizeAs(answers);
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (Shell.has(line.substring(0, line.indexOf(' ')))) {
-                Shell shell = Shell.run(
-                        scratch, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-c", line));
+                Shell shell =
+                        Shell.run(copy, scratch.resolve("out"), Map.of("no_proxy", "*"), List.of("bash", "-c", line));
                 assertThat(shell.output()).as(line).contains(answers.get(i));
                 assertThat(shell.exitCode()).as(line).isZero();
             }
@@ -166,14 +192,6 @@ final class ReadmeIT {
             for (String command : Readme.read(file).commands()) {
                 assertThat(check.problem(command)).as(file + ": " + command).isEmpty();
             }
-        }
-    }
-
-    private static boolean isTaken(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false; // refused: nobody listens
         }
     }
 

@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenure.bench.process.Await;
+import io.tenure.bench.readme.DefaultPorts;
 import io.tenure.bench.readme.Shell;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ final class GettingStartedIT {
 
     private Path directory;
     private Process demo;
+    private int basePort;
 
     @Test
     void thePageWorksWithTheArchive() throws Exception {
@@ -43,10 +45,8 @@ final class GettingStartedIT {
         List<PageStep> steps = PageStep.of("docs/getting-started.md");
         assertThat(steps).hasSizeGreaterThan(10);
         List<String> skipped = new ArrayList<>();
-        // The page uses the default ports, so this test takes turns with every other one that does.
-        Path lock = Path.of(System.getProperty("java.io.tmpdir"), "tenure-default-ports.lock");
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.lock();
+        try (DefaultPorts ports = new DefaultPorts()) {
+            basePort = ports.inUse().isEmpty() ? DefaultPorts.BASE : FreePorts.findBase(DefaultPorts.OFFSETS);
             try {
                 for (PageStep step : steps) {
                     if (OPTIONAL_PROGRAMS.contains(step.program()) && !Shell.has(step.program())) {
@@ -73,9 +73,20 @@ final class GettingStartedIT {
         return List.of(
                 "bash",
                 "-c",
-                "set -ae; . \"$0\"; unset TENURE_CLUSTER; cd \"$1\"\n" + commands + "\nexport -p > \"$0\"",
+                "set -ae; . \"$0\"; unset TENURE_CLUSTER; cd \"$1\"\n" + onFreePorts(commands) + "\nexport -p > \"$0\"",
                 scratch.resolve("variables").toString(),
                 directory.toString());
+    }
+
+    /** Follows the page's advice for ports that are in use, for example by the cluster of the README's quick start. */
+    private String onFreePorts(String commands) {
+        if (basePort == DefaultPorts.BASE) {
+            return commands;
+        }
+        return Pattern.compile("\\b7(2\\d\\d)\\b")
+                .matcher("TENURE_CLUSTER=127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202\n" + commands)
+                .replaceAll(port -> Integer.toString(basePort + Integer.parseInt(port.group(1))))
+                .replaceFirst("tenure demo$", "$0 --base-port " + basePort);
     }
 
     private void run(PageStep step) throws Exception {
