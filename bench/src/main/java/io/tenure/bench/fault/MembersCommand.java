@@ -56,7 +56,7 @@ public final class MembersCommand implements Callable<Integer> {
     @Option(
             names = "--old-build",
             paramLabel = "DIR",
-            description = "upgrades: a built checkout of a release with format 2")
+            description = "upgrades: a built checkout of an older release that reads format 2")
     private Path oldBuild;
 
     @Mixin

@@ -5,6 +5,7 @@ import io.tenure.bench.process.ProcessCluster;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
+import io.tenure.protocol.TenureVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Changes the members of a cluster under load that was founded by a release which cannot change them. */
+/** Upgrades a cluster of an older release under load, and changes its members. */
 public final class Upgrades {
     /** Snapshots are frequent, so that each release reads those of the other. */
     public static final List<String> SETTINGS = List.of(
@@ -92,7 +93,6 @@ public final class Upgrades {
                         : Optional.empty();
                 upgrades.upgradeAndGrow(client, lock);
             }
-            upgrades.startOldProgram();
             upgrades.require(client.finish(), "a command of the old client has failed; see kv.out");
             upgrades.problems.addAll(loaded.finish(false, progress));
             return upgrades.problems;
@@ -101,6 +101,8 @@ public final class Upgrades {
 
     private void upgradeAndGrow(OldClient client, Optional<HeldKey> lock) throws IOException, InterruptedException {
         int format = lock.isPresent() ? 2 : 1;
+        // Version 0.2.0 was the first that reads format 3, and the first that reports its version.
+        boolean olderReadsFormat3 = numberOfLeader(TenureVersion.NUMBER_NAME).isPresent();
         check("the start", format, client, lock);
         restartAs(newer);
         check("the upgrade", format, client, lock);
@@ -112,8 +114,22 @@ public final class Upgrades {
         check("growing to five", 3, client, lock);
         loaded.operator().transfer(cluster.nextId() - 1);
         check("a transfer to a new member", 3, client, lock);
+        if (olderReadsFormat3) {
+            restartAs(older);
+            check("the rollback in format 3", 3, client, lock);
+        }
         restartAs(newer);
         check("a rolling restart", 3, client, lock);
+        if (!olderReadsFormat3) {
+            startOldProgram();
+        }
+    }
+
+    private Optional<Long> numberOfLeader(String name) throws InterruptedException {
+        return cluster.report(loaded.leader()).orElseThrow().getNumbersList().stream()
+                .filter(number -> number.getName().equals(name))
+                .map(number -> number.getValue())
+                .findAny();
     }
 
     private void restartAs(ClusterPlan version) throws IOException, InterruptedException {
@@ -126,11 +142,7 @@ public final class Upgrades {
             throws IOException, InterruptedException {
         loaded.awaitWrites(1);
         client.use(loaded);
-        long actual = cluster.report(loaded.leader()).orElseThrow().getNumbersList().stream()
-                .filter(number -> number.getName().equals("format"))
-                .findAny()
-                .orElseThrow()
-                .getValue();
+        long actual = numberOfLeader("format").orElseThrow();
         require(actual == format, "after " + after + " the format is " + actual + " instead of " + format);
         lock.ifPresent(held -> require(
                 held.isHeld()

@@ -1,0 +1,123 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.cli.KvRun;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.KeyRange;
+import io.tenure.client.Scan;
+import io.tenure.client.TenureClient;
+import io.tenure.config.Settings;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Opens a data directory in format 3 and a backup, both written by version 0.2.0. The backup has the same state as the directory's
+ * snapshot. The log then increments a key, deletes one, adds a user and updates the member.
+ */
+final class ReleasedFilesTest {
+    private static final Path RELEASED = Path.of("src/test/resources/folders/7bc9805b");
+
+    @TempDir
+    Path directory;
+
+    private TenureNode node;
+    private TenureClient client;
+
+    @AfterEach
+    void stop() {
+        client.close();
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @Test
+    void aDataDirectoryOpensWhole() throws IOException {
+        Path settings = writeSettingsAndConnect("test");
+        Path data = Files.createDirectory(directory.resolve("logs_node_0"));
+        try (Stream<Path> files = Files.list(RELEASED)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, data.resolve(file.getFileName()));
+            }
+        }
+        tenure("verify", "--data", data.toString());
+        start(settings);
+
+        assertKeys("early=before the upgrade at 3", "hits=43 at 11", "lock=holder at 5");
+        assertThat(backUp())
+                .contains("USER alice number=1 version=1 read=app/ ", "USER bob number=2 version=2 monitor ")
+                .contains("uid=2bc065d9fcc6bf29", "region=eu,priority=7");
+        assertThat(data.resolve("logs.txt")).content().startsWith(Files.readString(RELEASED.resolve("logs.txt")));
+    }
+
+    @Test
+    void aBackupIsRestoredWhole() throws IOException {
+        Path settings = writeSettingsAndConnect("restored");
+        tenure("verify", RELEASED + ".backup");
+        // The test must not depend on this machine's date.
+        tenure("restore", "--ignore-clock", "--conf", settings.toString(), RELEASED + ".backup");
+        start(settings);
+
+        assertKeys("early=before the upgrade at 3", "gone=x at 7", "hits=42 at 4", "lock=holder at 5");
+        assertThat(backUp())
+                .contains("USER alice number=1 version=1 read=app/ ")
+                .doesNotContain("USER bob");
+    }
+
+    private void assertKeys(String... textKeys) {
+        assertThat(client.scanAll(Scan.of(KeyRange.prefix("")))
+                        .filter(entry -> !entry.key().equals("binary")))
+                .map(entry -> entry.key() + "=" + entry.value() + " at " + entry.revision())
+                .containsExactly(textKeys);
+        assertThat(client.getBytes("binary".getBytes(StandardCharsets.UTF_8))).contains(new byte[] {-1, 0, '\n'});
+        assertThat(client.timeToLive("lock").orElseThrow()).isBetween(Duration.ofHours(23), Duration.ofHours(24));
+    }
+
+    /** A new backup shows the users and members that the node has loaded. */
+    private String backUp() throws IOException {
+        Path file = directory.resolve("new.backup");
+        KvRun run = KvRun.of(client, "backup", file.toString());
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return Files.readString(file);
+    }
+
+    private Path writeSettingsAndConnect(String clusterId) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        client = TenureClient.connect(
+                ClientOptions.of("127.0.0.1:" + ports.get(1)).withTimeout(Duration.ofMinutes(1)));
+        return Files.writeString(
+                directory.resolve("node0.yaml"), """
+                nodeId: 0
+                clusterId: %s
+                dataDir: '%s'
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                """.formatted(clusterId, directory, ports.get(0), ports.get(1)));
+    }
+
+    private void start(Path settings) throws IOException {
+        node = TenureNode.start(Settings.parse("node0.yaml", Files.readString(settings)));
+    }
+
+    private static void tenure(String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter writer = new PrintWriter(text, true);
+        int exitCode = Main.commandLine(TenureNode::start)
+                .setOut(writer)
+                .setErr(writer)
+                .execute(words);
+        assertThat(exitCode).as(text.toString()).isZero();
+    }
+}
