@@ -53,10 +53,7 @@ final class KnownBugsTest {
                     .results()
                     .map(name -> name.group(1))
                     .toList();
-            assertThat(!names.isEmpty() || row.group(2).contains("waits for"))
-                    .as("item %s is kept out by something", row.group(1))
-                    .isTrue();
-            assertThat(names).as("item %s", row.group(1)).allMatch(this::exists);
+            assertThat(names).as("item %s", row.group(1)).isNotEmpty().allMatch(this::exists);
         }
     }
 

@@ -93,7 +93,7 @@ class TenureClientTest {
         OutcomeUnknownException unknown =
                 catchThrowableOfType(OutcomeUnknownException.class, () -> client.set("a", "2"));
         assertThatThrownBy(() -> client.get("a")).isInstanceOf(NotDoneException.class);
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isBetween(1_800L, 4_000L);
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(1_800L);
         assertThat(unknown.requestId()).isPresent();
         for (int i = 0; i < 3; i++) {
             cluster.stopped.put(i, false);

@@ -344,6 +344,17 @@ final class LeaseRulesTest {
         assertThat(node.fate(read)).isEqualTo("READY");
     }
 
+    @Test
+    void theLeaseOfASingleNodeEndsWhenVotersAreAdded() {
+        ClockDrift drift = new ClockDrift(0.01);
+        LeaderLease lease = new LeaderLease(Configuration.ofVoters(List.of(0)).quorum(), 1, 0, drift, 100, 16);
+        assertThat(lease.endNanos(0, -1)).isPositive();
+        lease.reconfigure(Configuration.ofVoters(List.of(0, 1, 2)).quorum(), new int[] {0, -1, -1}, 0);
+        assertThat(lease.endNanos(0, -1)).as("before a new voter has promised").isEqualTo(-1);
+        lease.onReply(1, lease.seqFor(0, 100), true);
+        assertThat(lease.endNanos(Tuning.nanos(10), -1)).isEqualTo(drift.trustedNanos(100));
+    }
+
     private static TestNode three() {
         return TestNode.of(0, Tuning.of(3));
     }

@@ -152,6 +152,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private ChaosPlan plan(List<FaultKind> kinds) {
         return new ChaosPlan(
                 Duration.ofMillis((long) (minutes * SECONDS_PER_MINUTE * 1000)),
+                0,
                 seed != null ? seed : ThreadLocalRandom.current().nextInt(SEEDS),
                 kinds,
                 Duration.ofMillis(cluster.leaseMillis()),

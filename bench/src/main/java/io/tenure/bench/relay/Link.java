@@ -62,8 +62,8 @@ final class Link {
      *
      * @param earliestNanos when they can leave at the earliest
      */
-    long arrivalNanos(int bytes, long earliestNanos) {
-        long left = System.nanoTime();
+    long arrivalNanos(int bytes, long nowNanos, long earliestNanos) {
+        long left = nowNanos;
         if (conditions.bytesPerSecond() > 0) {
             left = Math.max(left, busyUntilNanos) + bytes * NANOS_PER_SECOND / conditions.bytesPerSecond();
             busyUntilNanos = left;

@@ -83,7 +83,7 @@ final class Pipe {
     }
 
     private void send(ByteBuf bytes, int size, long earliestNanos) {
-        long arrivalNanos = link.arrivalNanos(size, earliestNanos);
+        long arrivalNanos = link.arrivalNanos(size, System.nanoTime(), earliestNanos);
         lastArrivalNanos = travelling.isEmpty() ? arrivalNanos : Math.max(lastArrivalNanos, arrivalNanos);
         travelling.add(new Parcel(bytes, lastArrivalNanos));
         admit();

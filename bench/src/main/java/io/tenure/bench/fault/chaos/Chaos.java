@@ -184,7 +184,10 @@ public final class Chaos {
     private void injectAll() throws IOException, InterruptedException {
         long start = System.nanoTime();
         Deque<FaultKind> next = new ArrayDeque<>();
-        while (System.nanoTime() - start < plan.time().toNanos()) {
+        for (int injected = 0;
+                injected < plan.faultsMin()
+                        || System.nanoTime() - start < plan.time().toNanos();
+                injected++) {
             if (next.isEmpty()) {
                 List<FaultKind> shuffled = new ArrayList<>(plan.faults());
                 Collections.shuffle(shuffled, arena.random());

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * How long, with which faults, under which load.
  *
- * @param time no fault begins after it
+ * @param time no fault begins after it, once {@code faultsMin} have been injected
+ * @param faultsMin how many faults are injected however long they take
  * @param seed decides the order of faults and who is hit
  * @param faults each is injected once before one is injected again
  * @param lease of the cluster's timing
@@ -19,6 +20,7 @@ import java.util.List;
  */
 public record ChaosPlan(
         Duration time,
+        int faultsMin,
         long seed,
         List<FaultKind> faults,
         Duration lease,

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One fault of each group, on real processes that hold read leases, under load: no client is told anything but the truth. */
 final class ChaosIT {
-    /** The seed shuffles these so that the switch comes first; a slow machine may not get to the others. */
     private static final List<FaultKind> FAULTS = List.of(
             FaultKind.ISOLATE_LEADER,
             FaultKind.TORN_TAIL,
@@ -37,13 +36,13 @@ final class ChaosIT {
                         List.of("profile: lan", "limits: {segmentBytes: 64 KiB, " + ChaosCluster.QUOTA + "}"),
                         JvmOptions.SHORT_LIVED)
                 .withJvmOption(ClassArchive.NODE.option());
-        ChaosPlan plan =
-                new ChaosPlan(Duration.ofSeconds(20), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
+        ChaosPlan plan = new ChaosPlan(
+                Duration.ofSeconds(20), FAULTS.size(), 1, FAULTS, Duration.ofMillis(350), 20, 400, 4, 1000, true, true);
         try (ChaosCluster chaos = new ChaosCluster(cluster, 1, false, true)) {
             chaos.processes().startAll();
             Chaos.Result result = Chaos.run(plan, chaos, line -> {});
             assertThat(result.violations()).isEmpty();
-            assertThat(result.table().times(FaultKind.SWITCH_READ_LEASE)).isPositive();
+            assertThat(FAULTS).allMatch(fault -> result.table().times(fault) > 0, "was injected");
             assertThat(result.holderReads()).isPositive();
             assertThat(result.table().aroundMin()).isGreaterThanOrEqualTo(100);
         }

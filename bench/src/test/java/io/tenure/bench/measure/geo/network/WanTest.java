@@ -8,7 +8,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,20 +35,24 @@ final class WanTest {
                     "c > b delay=9",
                     "b > c cut"));
 
-    /** The shortest trip is the relay's doing; a busy machine makes others longer. */
+    /** No trip is ever too short. A busy machine makes trips longer, so the test measures until each route has had a precise one. */
     @Test
     void roundTripsAreThoseOfTheMatrix() throws Exception {
         try (Wan wan = new Wan(matrix, 1)) {
-            RoundTrips measured = EchoTrips.measure(wan, SAMPLES, 0);
-            for (String from : matrix.regions()) {
-                for (String to : matrix.regions()) {
-                    double wanted = matrix.roundTripMillis(from, to);
-                    assertThat(measured.between(from, to))
-                            .as("%s to %s and back", from, to)
-                            .isBetween(wanted, wanted + 1);
+            Map<String, Double> leastExcessMillis = new TreeMap<>();
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            do {
+                RoundTrips measured = EchoTrips.measure(wan, SAMPLES, 0);
+                for (String from : matrix.regions()) {
+                    for (String to : matrix.regions()) {
+                        double excess = measured.between(from, to) - matrix.roundTripMillis(from, to);
+                        leastExcessMillis.merge(from + " to " + to, excess, Math::min);
+                    }
                 }
-            }
-            assertThat(measured.between("c", "b")).isGreaterThanOrEqualTo(14);
+                assertThat(measured.between("c", "b")).isGreaterThanOrEqualTo(14);
+            } while (Collections.max(leastExcessMillis.values()) > 1 && System.nanoTime() - deadline < 0);
+            assertThat(leastExcessMillis)
+                    .allSatisfy((route, excess) -> assertThat(excess).as(route).isBetween(0.0, 1.0));
         }
     }
 
