@@ -37,12 +37,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scans, expiry and watches, with a whole node, through the SDK and {@code kv}. */
 @Timeout(60)
+@Tag("full")
 final class RangesTest {
     @TempDir
     private Path folder;

@@ -23,12 +23,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv} against a secured node, which all tests share. The environment names the root certificate, as env.sh does. */
 @Timeout(120)
+@Tag("full")
 final class SecuredKvTest {
     @TempDir
     static Path folder;

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The kept corpus of each target, and a short run of the fuzzer over all of them. {@code node/fuzz.sh} runs longer. */
-@Tag("full")
 class FuzzTest {
     private static final int SHORT_RUN_SECONDS = 8;
     private static final int KEPT_BYTES_MAX = 512;
@@ -59,6 +58,7 @@ class FuzzTest {
 
     @Test
     @DisabledIfSystemProperty(named = "fuzz.minutes", matches = ".*")
+    @Tag("full")
     void shortRunFindsNothing(@TempDir Path folder) throws Exception {
         String found = new FuzzerRun(null, folder)
                 .briefly()

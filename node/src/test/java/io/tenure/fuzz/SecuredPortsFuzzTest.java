@@ -39,6 +39,7 @@ import java.util.SplittableRandom;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends spoilt input to every port of a secured node, at each step from the first byte to an authenticated request. No caller may write,
  * so the node must stay as it was. {@code -Dfuzz.rounds=N} makes the run longer.
  */
+@Tag("full")
 final class SecuredPortsFuzzTest {
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 6);
     private static final int MILLIS_MAX = 20_000;

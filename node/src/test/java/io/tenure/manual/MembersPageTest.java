@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/members.md in a shell, in their order. Only the addresses are replaced, by free ports of this machine. */
 @Timeout(300)
+@Tag("full")
 final class MembersPageTest {
     private static final Pattern ADDRESS = Pattern.compile("db(\\d):7([12])00");
 

@@ -8,12 +8,14 @@ import io.tenure.transport.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/security.md in a shell, in their order. The cluster has one node, which is localhost. */
 @Timeout(300)
+@Tag("full")
 final class SecurityPageTest {
     private static final String PAGE = "docs/security.md";
 

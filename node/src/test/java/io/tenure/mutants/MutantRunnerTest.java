@@ -10,12 +10,14 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A mutant counts as killed only if its own test has failed because of it. */
+@Tag("full")
 final class MutantRunnerTest {
     private static final String KILLER = "PaperTest#halfOfTheVotesElectNobody";
     private static final String MAJORITY = "return half.length / 2 + 1;";

@@ -38,12 +38,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK and its recipes against a secured cluster, which all tests share. Each test has its own users and keys. */
 @Timeout(120)
+@Tag("full")
 final class SecuredClientTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -2,11 +2,9 @@ package io.tenure.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("full")
 class ScriptTest {
     @ParameterizedTest
     @EnumSource(Script.class)

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** A few seeds of the simulator in {@code mvn test}, and about forty in {@code mvn verify}. {@code node/sim.sh} runs more. */
+/** A few seeds of the simulator in {@code mvn verify}, and about forty with {@code -Pfull}. {@code node/sim.sh} runs more. */
 class SimulationTest {
     private static final int SEEDS = 14;
     private static final int FIRST_SEEDS = 4;
@@ -48,6 +49,7 @@ class SimulationTest {
 
     @Test
     @Tag("full")
+    @Timeout(1200) // These seeds take minutes, so the default timeout is too short on a busy machine.
     void nothingIsFoundInManyRuns() {
         check(LongStream.concat(LongStream.range(FIRST_SEEDS, SEEDS), LongStream.of(REGRESSIONS)));
     }

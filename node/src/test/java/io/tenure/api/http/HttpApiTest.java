@@ -15,13 +15,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JSON routes of a cluster of three. Each response is also checked against the OpenAPI description. */
-@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class HttpApiTest {
     private static final String JSON_TYPE = "Content-Type: application/json\r\n";

@@ -46,12 +46,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv backup}, {@code verify}, {@code restore} and {@code recover}, with whole nodes. */
 @Timeout(180)
+@Tag("full")
 final class BackupRestoreTest {
     @TempDir
     Path directory;

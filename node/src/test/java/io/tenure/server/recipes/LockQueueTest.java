@@ -27,9 +27,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lock waiters are served in order, and the queue never decides who holds the lock. */
+@Tag("full")
 final class LockQueueTest extends SingleNode {
     private KeepAlive alive;
 

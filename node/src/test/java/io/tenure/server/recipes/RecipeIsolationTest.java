@@ -19,9 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Neither the application's load nor its callbacks stop a recipe. */
+@Tag("full")
 final class RecipeIsolationTest extends SingleNode {
     /** Runs the action on the client's thread: a watch's empty response takes a second, so the callback is attached before it. */
     private static CompletableFuture<Void> inCallback(TenureClient of, Runnable action) {
