@@ -56,6 +56,11 @@ public record Network(
         return new Network(loop, transport, clock, resolver, turns, memory, traffic, nodeTls);
     }
 
+    /** Why others refuse the node's certificate by now. It is empty without TLS. Any thread may call it. */
+    public Optional<String> whyCertificateIsOutOfDate() {
+        return tls.flatMap(node -> node.keys().whyOutOfDate());
+    }
+
     public Channels channels() {
         return new Channels(loop, transport, tls.map(NodeTls::dialer).orElse(Dialer.PLAINTEXT));
     }

@@ -121,6 +121,20 @@ final class CertificateReloadTest {
     }
 
     @Test
+    void anExpiredCaInTheFileIsNotTrusted() throws Exception {
+        TestCertificates expired = new TestCertificates(
+                folder.resolve("expired"),
+                EchoPort.REALM,
+                ca -> ca.notAfter(Instant.now().minusSeconds(60)));
+        reload(() -> replace(port.files.ca(), Files.readString(port.files.ca()) + Files.readString(expired.ca())));
+
+        assertThat(identityOrRefusal(port.connect(trusting(port.files.ca(), expired.root()))))
+                .isEqualTo("refused");
+        log.await("its certificate is from a CA that expired at");
+        assertThat(EchoPort.greet(port.connect(port.certificates.root()))).isEqualTo("root");
+    }
+
+    @Test
     void aDialedConnectionIsClosedWhenItsCaIsRemoved() throws Exception {
         TestCertificates other = new TestCertificates(folder.resolve("other"), EchoPort.REALM);
         String ownCa = Files.readString(port.files.ca());

@@ -22,6 +22,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS and the limits before authentication, on real sockets. */
@@ -250,6 +253,45 @@ final class SecuredListenerTest {
         socket.startHandshake();
 
         log.await("more than 32 TLS records without data");
+    }
+
+    @Test
+    void dataPaysForABurstOfKeyUpdatesButNotForAFlood() throws Exception {
+        port = EchoPort.start(folder);
+        SSLSocket socket = port.connect(port.certificates.root());
+        EchoPort.greet(socket);
+        socket.getOutputStream().write(new byte[32 << 10]);
+        assertThat(socket.getInputStream().readNBytes(32 << 10)).hasSize(32 << 10);
+
+        for (int i = 0; i < 128 + 32; i++) {
+            socket.startHandshake();
+        }
+        assertThat(EchoPort.echoes(socket)).isTrue();
+        socket.startHandshake();
+
+        log.await("more than 32 TLS records without data");
+    }
+
+    /** OpenSSL, and therefore curl and redis-cli, do not encrypt the alert with which they refuse a certificate. */
+    @ParameterizedTest
+    @CsvSource({
+        "48, (TLS alert unknown_ca); give it the CA file of this cluster",
+        "51, (TLS alert decrypt_error); give it the CA file of this cluster",
+        "45, does not accept this node's certificate (TLS alert certificate_expired)",
+        "80, it ended the TLS handshake with alert 80"
+    })
+    void anUnencryptedAlertIsExplained(byte alert, String message) throws Exception {
+        port = EchoPort.start(folder);
+        SSLEngine client =
+                SecuredCluster.sslContext(port.certificates.anonymous()).createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer sent = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), sent);
+        sent.put(new byte[] {21, 3, 3, 0, 2, 2, alert});
+
+        port.plaintext().getOutputStream().write(sent.array(), 0, sent.position());
+
+        log.await(message);
     }
 
     @Test

@@ -46,7 +46,7 @@ public final class Credentials {
      * Returns a copy with a client certificate.
      *
      * @param newCertificate a PEM file
-     * @param newKey a PEM file with the unencrypted key in PKCS#8
+     * @param newKey a PEM file with the unencrypted key in PKCS#8, PKCS#1 or SEC1
      * @throws IllegalStateException if this is {@link #NONE}
      */
     public Credentials withCertificate(Path newCertificate, Path newKey) {

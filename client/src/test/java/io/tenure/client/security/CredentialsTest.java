@@ -173,6 +173,14 @@ class CredentialsTest {
     }
 
     @Test
+    void anExpiredCaIsNotTrusted() throws Exception {
+        serve(new TestCertificates(
+                        directory, "test", ca -> ca.notAfter(Instant.now().minusSeconds(60)))
+                .node());
+        assertDenied(withToken, "its certificate is from a CA that expired at");
+    }
+
+    @Test
     void tlsToANodeWithoutItSaysWhatToDo() {
         cluster.tls = null;
         try (TenureClient client = connect(withToken)) {

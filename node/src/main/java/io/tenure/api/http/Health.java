@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.transport.Network;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,12 @@ final class Health {
 
     private final NodeView observed;
     private final EventLoop loop;
+    private final Network network;
 
-    Health(NodeView observed, EventLoop loop) {
+    Health(NodeView observed, Network network) {
         this.observed = observed;
-        this.loop = loop;
+        this.network = network;
+        loop = network.loop();
     }
 
     CompletableFuture<Response> live(Request request) {
@@ -59,6 +62,13 @@ final class Health {
                 "voter",
                 () -> ofServing(node -> CompletableFuture.completedFuture(
                         node.isRejoining() ? "the node is rejoining and can't vote yet" : PASSED)));
+        // Open connections outlive a certificate, so the other checks would not notice that no client can connect.
+        if (network.tls().isPresent()) {
+            checks.put(
+                    "certificate",
+                    () -> CompletableFuture.completedFuture(
+                            network.whyCertificateIsOutOfDate().orElse(PASSED)));
+        }
         return run(request, checks);
     }
 

@@ -36,7 +36,7 @@ final class Routes {
         this.observed = observed;
         this.network = network;
         this.isOnLoopback = isOnLoopback;
-        health = new Health(observed, network.loop());
+        health = new Health(observed, network);
         searches = new Quota(network, 1);
     }
 

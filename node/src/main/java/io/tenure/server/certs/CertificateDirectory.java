@@ -2,6 +2,7 @@ package io.tenure.server.certs;
 
 import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.CertificateName.Role;
+import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -152,10 +153,15 @@ public final class CertificateDirectory {
             throw new CertsException(
                     (files.hasKey() ? files.certificateFile() : files.keyFile()) + " is missing" + advice);
         }
-        CertifiedKey ca = files.load()
-                .filter(found -> found.certificate().getBasicConstraints() >= 0)
-                .orElseThrow(() -> new CertsException(files.certificateFile() + " and " + files.keyFile()
-                        + " are not a CA certificate and its unencrypted PKCS#8 key" + advice));
+        CertifiedKey ca;
+        try {
+            ca = files.load();
+        } catch (TlsFileException e) {
+            throw new CertsException(e.getMessage(), e);
+        }
+        if (ca.certificate().getBasicConstraints() < 0) {
+            throw new CertsException(files.certificateFile() + " is not the certificate of a CA" + advice);
+        }
         Instant expiry = CertifiedKey.expiry(ca.certificate());
         if (expiry.isBefore(Instant.now().plus(Duration.ofDays(1)))) {
             throw new CertsException("the CA in " + directory + " is valid only until " + expiry
@@ -184,9 +190,7 @@ public final class CertificateDirectory {
     }
 
     private static Optional<CertificateName> nameIn(PemPair files) {
-        return files.hasCertificate()
-                ? files.certificates().stream().findFirst().flatMap(CertificateName::of)
-                : Optional.empty();
+        return files.findCertificate().flatMap(CertificateName::of);
     }
 
     private List<Holder> holders(CertsRequest request, String realm) {
@@ -217,6 +221,9 @@ public final class CertificateDirectory {
                 throw PemPair.failure("read", directory, e);
             }
         }
+        for (String name : names) {
+            requireReadableIfPaired(pair(name));
+        }
         return names.stream()
                 .sorted()
                 .map(this::pair)
@@ -225,6 +232,18 @@ public final class CertificateDirectory {
                         .map(name -> new Holder(files, name, List.of()))
                         .stream())
                 .toList();
+    }
+
+    /** A damaged certificate does not say whose it is. To skip it would leave its holder with one that expires. */
+    private static void requireReadableIfPaired(PemPair files) {
+        try {
+            if (files.hasKey() && !List.of("root", "monitor").contains(files.name())) {
+                files.certificate();
+            }
+        } catch (TlsFileException e) {
+            throw new CertsException(
+                    e.getMessage() + ". Nothing was changed. To replace it, name it in --nodes or --user", e);
+        }
     }
 
     /** Several nodes on one host share a certificate. File names may ignore case, as they do on macOS. */

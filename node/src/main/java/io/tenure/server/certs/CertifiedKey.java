@@ -2,7 +2,6 @@ package io.tenure.server.certs;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -16,20 +15,6 @@ record CertifiedKey(X509Certificate certificate, PrivateKey key) {
     private static final int DNS_NAME = 2;
     private static final int URI = 6;
     private static final int IP_ADDRESS = 7;
-
-    /** Whether the key really is the one that the certificate names. */
-    boolean matches() {
-        try {
-            Signature signature =
-                    Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
-            signature.initSign(key);
-            byte[] signed = signature.sign();
-            signature.initVerify(certificate.getPublicKey());
-            return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            return false; // The two keys are of different types or sizes.
-        }
-    }
 
     static boolean isSigned(X509Certificate certificate, CertifiedKey ca) {
         try {

@@ -2,6 +2,7 @@ package io.tenure.server.certs;
 
 import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.CertificateName.Role;
+import io.tenure.protocol.tls.TlsFileException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -21,12 +22,12 @@ record Holder(PemPair files, CertificateName name, List<HostName> hosts) {
         if (!files.hasCertificate()) {
             return files.keyFile() + " exists without its certificate";
         }
-        // A missing key is no error, because the operator may have moved it to the machine that uses it.
-        if (files.hasKey() && files.load().isEmpty()) {
-            return files.certificateFile() + " and " + files.keyFile() + " are not a certificate and its key";
+        try {
+            // A missing key is no error, because the operator may have moved it to the machine that uses it.
+            return wrongWith(files.hasKey() ? files.load().certificate() : files.certificate(), ca);
+        } catch (TlsFileException e) {
+            return e.getMessage();
         }
-        Optional<X509Certificate> found = existing();
-        return found.isEmpty() ? files.certificateFile() + " is not a certificate" : wrongWith(found.get(), ca);
     }
 
     private String wrongWith(X509Certificate certificate, CertifiedKey ca) {
@@ -50,7 +51,7 @@ record Holder(PemPair files, CertificateName name, List<HostName> hosts) {
     }
 
     Optional<X509Certificate> existing() {
-        return files.hasCertificate() ? files.certificates().stream().findFirst() : Optional.empty();
+        return files.findCertificate();
     }
 
     String inWords() {

@@ -2,9 +2,10 @@ package io.tenure.server.certs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayInputStream;
+import io.tenure.protocol.tls.TlsFileException;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.protocol.tls.TlsKeys;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -16,23 +17,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** The files {@code NAME.pem} and {@code NAME.key} of a directory: a certificate, and its unencrypted PKCS#8 key. */
+/** The files {@code NAME.pem} and {@code NAME.key} of a directory: a certificate, and its unencrypted key. */
 record PemPair(Path directory, String name) {
-    private static final int FILE_BYTES_MAX = 1 << 20;
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
-
     Path certificateFile() {
         return directory.resolve(name + ".pem");
     }
@@ -49,48 +41,29 @@ record PemPair(Path directory, String name) {
         return Files.exists(keyFile(), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Returns the certificates of the file, or none if it contains something else. */
-    List<X509Certificate> certificates() {
-        try {
-            return CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(read(certificateFile())))
-                    .stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
-        } catch (CertificateException e) {
-            return List.of();
-        }
+    /** Returns the holder's own certificate, wherever the file has it among those of CAs. */
+    X509Certificate certificate() throws TlsFileException {
+        return TlsFiles.readCertificates(certificateFile()).stream()
+                .min(Comparator.comparingInt(X509Certificate::getBasicConstraints))
+                .orElseThrow();
     }
 
-    /** Returns the key with its certificate, or empty if the files contain no such pair. */
-    Optional<CertifiedKey> load() {
-        Matcher pem = KEY.matcher(new String(read(keyFile()), ISO_8859_1));
-        return pem.find()
-                ? certificates().stream()
-                        .flatMap(certificate -> withKey(certificate, pem.group(1)).stream())
-                        .findFirst()
-                : Optional.empty();
-    }
-
-    private static Optional<CertifiedKey> withKey(X509Certificate certificate, String base64) {
+    /** Like {@link #certificate}, but returns empty if the file is missing or contains something else. */
+    Optional<X509Certificate> findCertificate() {
         try {
-            PKCS8EncodedKeySpec encoded =
-                    new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
-            KeyFactory factory =
-                    KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm());
-            return Optional.of(new CertifiedKey(certificate, factory.generatePrivate(encoded)))
-                    .filter(CertifiedKey::matches);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            return Files.isRegularFile(certificateFile()) ? Optional.of(certificate()) : Optional.empty();
+        } catch (TlsFileException e) {
+            if (e.getCause() instanceof IOException) {
+                throw new CertsException(e.getMessage(), e);
+            }
             return Optional.empty();
         }
     }
 
-    private static byte[] read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(FILE_BYTES_MAX);
-        } catch (IOException e) {
-            throw failure("read", file, e);
-        }
+    /** Returns the key with its certificate. */
+    CertifiedKey load() throws TlsFileException {
+        TlsKeys keys = new TlsFiles(certificateFile(), certificateFile(), keyFile()).load();
+        return new CertifiedKey(keys.chain().get(0), keys.key());
     }
 
     /** Each file appears complete or not at all, so a node that reloads it never sees a part. */

@@ -20,6 +20,10 @@ final class HandshakeSteps {
     /** The most that the other side may send during a handshake. A chain of three RSA certificates has about 5 KiB. */
     static final int INPUT_BYTES_MAX = 32 << 10;
 
+    private static final int RECORD_HEADER_BYTES = 5;
+    private static final int ALERT_TYPE = 21;
+    private static final int ALERT_BYTES = 2;
+
     /** Checks a certificate after the handshake. A resumed session has not passed the trust manager. */
     @FunctionalInterface
     interface Check {
@@ -86,6 +90,15 @@ final class HandshakeSteps {
     }
 
     private SSLEngineResult unwrap(ByteBuffer scratch) throws SSLException {
+        // OpenSSL does not encrypt the alert with which it refuses a server, and the JDK would report a failed
+        // decryption.
+        int start = input.readerIndex();
+        if (!engine.getUseClientMode()
+                && input.isReadable(RECORD_HEADER_BYTES + ALERT_BYTES)
+                && input.getByte(start) == ALERT_TYPE
+                && input.getShort(start + RECORD_HEADER_BYTES - Short.BYTES) == ALERT_BYTES) {
+            throw new SSLException(TlsErrors.ofAlert(input.getUnsignedByte(start + RECORD_HEADER_BYTES + 1)));
+        }
         SSLEngineResult result = engine.unwrap(input.nioBuffer(), scratch.clear());
         input.skipBytes(result.bytesConsumed());
         boolean isPartial = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW;

@@ -2,6 +2,7 @@ package io.tenure.transport.tls;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.tenure.protocol.tls.Authorities;
 import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.TlsFileException;
 import io.tenure.protocol.tls.TlsFiles;
@@ -12,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
@@ -25,9 +27,6 @@ public final class NodeKeys {
     private static final int DIGITAL_SIGNATURE_BIT = 0;
     private static final Set<Integer> DNS_AND_IP_NAME_TYPES = Set.of(2, 7);
 
-    /** What the JDK passes to a trust manager in TLS 1.3, which does not tie the key exchange to the certificate. */
-    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
-
     /**
      * The files of a node, and what they must be fit for.
      *
@@ -37,12 +36,19 @@ public final class NodeKeys {
 
     private final TlsKeys keys;
     private final X509TrustManager trust;
+    private final Authorities authorities;
+
+    /** The CA of the node's own certificate. It is empty if the CA file has that certificate itself. */
+    private final Optional<X509Certificate> issuer;
+
     private final SslContext server;
     private final SslContext client;
 
     private NodeKeys(TlsKeys keys) throws TlsFileException {
         this.keys = keys;
         trust = keys.trust();
+        authorities = new Authorities(keys.authorities());
+        issuer = authorities.issuerOf(keys.chain());
         server = keys.serverContext();
         client = keys.clientContext();
     }
@@ -81,6 +87,15 @@ public final class NodeKeys {
         return earliestExpiry(keys.authorities());
     }
 
+    /** Why others refuse the node's certificate by now, or empty. It only compares dates, so it is quick. */
+    public Optional<String> whyOutOfDate() {
+        return keys.chain().stream()
+                .flatMap(each -> Authorities.wrongWithDates(each).stream())
+                .findFirst()
+                .or(() -> issuer.flatMap(Authorities::wrongWithDates).map(wrong -> "is from a CA that " + wrong))
+                .map(wrong -> "the node's certificate " + wrong);
+    }
+
     boolean hasSameCertificate(NodeKeys other) {
         return keys.chain().equals(other.keys.chain());
     }
@@ -97,13 +112,10 @@ public final class NodeKeys {
         return client.newEngine(ByteBufAllocator.DEFAULT, host, port);
     }
 
-    /** Checks that a certificate is valid now, and is signed by one of the CAs. */
+    /** Checks that a certificate is valid now, and is signed by one of the CAs that is too. */
     void verify(X509Certificate[] chain, boolean isOfServer) throws CertificateException {
-        if (isOfServer) {
-            trust.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
-        } else {
-            trust.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
-        }
+        Authorities.verify(trust, chain, isOfServer);
+        authorities.requireValidNow(chain, isOfServer);
     }
 
     private static Instant earliestExpiry(List<X509Certificate> certificates) {
@@ -120,7 +132,7 @@ public final class NodeKeys {
     private static void requireValidNow(TlsFiles files, TlsKeys keys) throws TlsFileException {
         Instant now = Instant.now();
         Instant begin = keys.chain().get(0).getNotBefore().toInstant();
-        Instant end = earliestExpiry(keys.chain());
+        Instant end = expiryOf(keys.chain().get(0));
         if (now.isAfter(end)) {
             throw new TlsFileException(files.certificate() + " expired at " + end + "; issue a new certificate");
         }
@@ -128,9 +140,12 @@ public final class NodeKeys {
             throw new TlsFileException(files.certificate() + " is not valid before " + begin
                     + "; check the clocks of this machine and of the issuer");
         }
-        if (keys.authorities().stream().map(NodeKeys::expiryOf).allMatch(now::isAfter)) {
-            throw new TlsFileException(files.ca() + " expired at " + earliestExpiry(keys.authorities())
-                    + "; create a new CA, and issue new certificates");
+        keys.requireValidIntermediates(files.certificate());
+        Optional<String> wrong =
+                new Authorities(keys.authorities()).issuerOf(keys.chain()).flatMap(Authorities::wrongWithDates);
+        if (wrong.isPresent()) {
+            throw new TlsFileException(files.certificate() + " is from a CA that " + wrong.get()
+                    + "; check the clock, or add a valid CA to " + files.ca() + " and issue a new certificate with it");
         }
     }
 
@@ -176,6 +191,13 @@ public final class NodeKeys {
         try {
             verify(keys.chain().toArray(X509Certificate[]::new), true);
         } catch (CertificateException e) {
+            if (issuer.isPresent()) {
+                throw new TlsFileException(
+                        files.certificate() + " is signed by a CA in " + files.ca()
+                                + ", but Java refuses it: " + (e.getCause() == null ? e : e.getCause()).getMessage()
+                                + "; issue a new certificate",
+                        e);
+            }
             throw new TlsFileException(
                     files.certificate() + " is not signed by a CA in " + files.ca() + "; its issuer is "
                             + keys.chain().get(0).getIssuerX500Principal()

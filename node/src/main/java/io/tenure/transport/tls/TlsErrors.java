@@ -9,6 +9,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,9 +20,33 @@ final class TlsErrors {
             "it closed the connection during the TLS handshake; check that it has the security setting, in any stage";
 
     private static final Pattern CERTIFICATE_ALERT =
-            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
+            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca|decrypt_error)");
+
+    /** The alerts by which the other side refuses a certificate (RFC 8446, section 6). */
+    private static final Map<Integer, String> CERTIFICATE_ALERTS = Map.of(
+            42, "bad_certificate",
+            43, "unsupported_certificate",
+            44, "certificate_revoked",
+            45, "certificate_expired",
+            46, "certificate_unknown",
+            48, "unknown_ca",
+            51, "decrypt_error");
 
     private TlsErrors() {}
+
+    static String ofAlert(int code) {
+        return CERTIFICATE_ALERTS.containsKey(code)
+                ? ofCertificateAlert(CERTIFICATE_ALERTS.get(code))
+                : "it ended the TLS handshake with alert " + code + "; its log or output has the cause";
+    }
+
+    /** OpenSSL sends decrypt_error if its CA has the right name but another key. */
+    private static String ofCertificateAlert(String name) {
+        return "it does not accept this node's certificate (TLS alert " + name + "); "
+                + (name.equals("unknown_ca") || name.equals("decrypt_error")
+                        ? "give it the CA file of this cluster"
+                        : "its log or output has the cause");
+    }
 
     static String inWords(Throwable failure) {
         List<Throwable> causes = new ArrayList<>();
@@ -45,8 +70,7 @@ final class TlsErrors {
         String message = String.valueOf(failure.getMessage());
         Matcher alert = CERTIFICATE_ALERT.matcher(message);
         if (alert.find()) {
-            return "it does not accept this node's certificate (TLS alert " + alert.group(1)
-                    + "); its log or output has the cause";
+            return ofCertificateAlert(alert.group(1));
         }
         if (message.contains("protocol versions") || message.contains("Client requested protocol")) {
             return "it does not offer TLS 1.3, which is the only version that Tenure supports";

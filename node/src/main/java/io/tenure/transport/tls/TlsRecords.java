@@ -29,6 +29,14 @@ final class TlsRecords extends SslHandler {
 
     private static final long EMPTY_RECORDS_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /**
+     * So much data, in either direction, pays for one more record without data. Keys are updated after a number of bytes, and then in a
+     * burst: the JDK sends a request for each record that it reads until the first response arrives (JDK-8329548).
+     */
+    private static final int CREDIT_PER_EMPTY_RECORD_BYTES = 512;
+
+    private static final long CREDIT_BYTES_MAX = 16 << 20;
+
     /** What was written beyond the current slice. */
     private CoalescingBufferQueue backlog;
 
@@ -36,6 +44,7 @@ final class TlsRecords extends SslHandler {
     private boolean isSliceScheduled;
     private long emptySinceNanos = System.nanoTime();
     private int emptyRecords;
+    private long creditBytes;
     private final DataProbe probe = new DataProbe();
 
     TlsRecords(SSLEngine engine) {
@@ -70,8 +79,16 @@ final class TlsRecords extends SslHandler {
         }
     }
 
+    private void earnCredit(ByteBuf data) {
+        creditBytes = Math.min(CREDIT_BYTES_MAX, creditBytes + data.readableBytes());
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // The exception reports the failure.
     private void onEmptyRecord(ChannelHandlerContext ctx) throws SSLException {
+        if (creditBytes >= CREDIT_PER_EMPTY_RECORD_BYTES) {
+            creditBytes -= CREDIT_PER_EMPTY_RECORD_BYTES;
+            return;
+        }
         long nowNanos = System.nanoTime();
         if (nowNanos - emptySinceNanos >= EMPTY_RECORDS_PERIOD_NANOS) {
             emptySinceNanos = nowNanos;
@@ -99,6 +116,7 @@ final class TlsRecords extends SslHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
         ByteBuf bytes = (ByteBuf) message;
+        earnCredit(bytes);
         if (ctx.channel().isOpen() && (!backlog.isEmpty() || bytes.readableBytes() > SLICE_BYTES - sliceBytes)) {
             backlog.add(bytes, promise);
         } else {
@@ -163,12 +181,13 @@ final class TlsRecords extends SslHandler {
     }
 
     /** Notices whether a record had data, which the superclass passes on without saying so. */
-    private static final class DataProbe extends ChannelInboundHandlerAdapter {
+    private final class DataProbe extends ChannelInboundHandlerAdapter {
         boolean hasSeenData;
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             hasSeenData = true;
+            earnCredit((ByteBuf) message);
             ctx.fireChannelRead(message);
         }
     }

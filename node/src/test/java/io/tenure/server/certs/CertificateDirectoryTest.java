@@ -3,6 +3,7 @@ package io.tenure.server.certs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.pkitesting.CertificateBuilder;
 import io.tenure.protocol.tls.CertificateName;
 import io.tenure.protocol.tls.TestCertificates;
 import io.tenure.protocol.tls.TlsFiles;
@@ -10,6 +11,7 @@ import io.tenure.protocol.tls.TlsKeys;
 import io.tenure.server.certs.CertificateDirectory.Action;
 import io.tenure.server.certs.CertificateDirectory.Entry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -159,7 +161,7 @@ final class CertificateDirectoryTest {
     void filesThatDoNotFitAreNeverReplacedSilently(@TempDir Path other) throws IOException {
         TlsFiles foreign = new TestCertificates(other, "prod").root();
         Files.copy(foreign.key(), directory.resolve("root.key"), StandardCopyOption.REPLACE_EXISTING);
-        assertRefused(FIRST, "root.key are not a certificate and its key");
+        assertRefused(FIRST, "root.key is not the key of");
         Files.copy(foreign.certificate(), directory.resolve("root.pem"), StandardCopyOption.REPLACE_EXISTING);
         assertRefused(FIRST, "root.pem was issued by another CA");
         Files.delete(directory.resolve("root.pem"));
@@ -169,7 +171,48 @@ final class CertificateDirectoryTest {
                 "user-alice.pem is not a certificate for");
         Files.writeString(
                 directory.resolve("ca.key"), "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
-        assertRefused(FIRST, "are not a CA certificate and its unencrypted PKCS#8 key");
+        assertRefused(FIRST, "ca.key is damaged, or is not the key of");
+    }
+
+    @Test
+    void filesThatWindowsHasSavedAreRead() throws IOException {
+        for (Map.Entry<String, String> file : contents(directory).entrySet()) {
+            Files.writeString(
+                    directory.resolve(file.getKey()),
+                    "\uFEFF" + file.getValue().replace("\n", "\r\n"),
+                    file.getKey().endsWith(".pem") ? StandardCharsets.UTF_8 : StandardCharsets.UTF_16LE);
+        }
+        assertThat(update(FIRST)).extracting(Entry::action).containsOnly(Action.KEPT);
+    }
+
+    @Test
+    void aCaWithAnEd25519KeySigns(@TempDir Path own) throws Exception {
+        TestCertificates ca =
+                new TestCertificates(own, "prod", each -> each.algorithm(CertificateBuilder.Algorithm.ed25519));
+        ca.monitor();
+        Files.writeString(own.resolve("ca.key"), ca.caKey());
+
+        new CertificateDirectory(own).update(CertsRequest.forNodes("prod", List.of(), List.of()));
+
+        TlsKeys root = new CertificateDirectory(own).root().load();
+        root.trust().checkClientTrusted(chain(root), "EC");
+        assertThat(root.chain().get(0).getSigAlgName()).isEqualTo("Ed25519");
+    }
+
+    @Test
+    void anUnreadableCaKeyIsNoReasonForANewCa() throws IOException {
+        Path key = directory.resolve("ca.key");
+        Files.writeString(key, Files.readString(key).replace("PRIVATE", "ENCRYPTED PRIVATE"));
+        assertThatThrownBy(() -> update(FIRST))
+                .hasMessageContaining("ca.key is encrypted")
+                .hasMessageNotContaining("new CA");
+    }
+
+    @Test
+    void renewingAllCertificatesDoesNotSkipADamagedOne() throws IOException {
+        Files.writeString(directory.resolve("__1.pem"), "-----BEGIN CERTIFICATE-----\nAAAA");
+        assertRefused(
+                new CertsRequest("", List.of(), List.of(), List.of(), 30, true), "__1.pem has a damaged", "--nodes");
     }
 
     @ParameterizedTest

@@ -110,8 +110,6 @@ final class SecuritySettingsTest {
     void namesTheFileTheCauseAndTheRemedyForAKeyOrCa() throws IOException {
         String key = Files.readString(node.key());
 
-        Files.writeString(node.key(), key.replace("PRIVATE KEY", "RSA PRIVATE KEY"));
-        assertRefused(node.key() + " is in PKCS#1", "openssl pkcs8", "encoding: PKCS8");
         Files.writeString(node.key(), key.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
         assertRefused(node.key() + " is encrypted", "openssl pkcs8");
         Files.copy(certificates.root().key(), node.key(), StandardCopyOption.REPLACE_EXISTING);
@@ -124,6 +122,36 @@ final class SecuritySettingsTest {
         assertRefused(node.certificate() + " is not signed by a CA in " + node.ca(), "its issuer is CN=test CA");
         Files.delete(node.ca());
         assertRefused(node.ca() + " does not exist");
+    }
+
+    @Test
+    void theNodesOwnCaMustBeValidWhateverElseTheCaFileHas() throws IOException {
+        Instant now = Instant.now();
+        String valid = Files.readString(node.ca());
+
+        new TestCertificates(folder.resolve("certs"), "prod", ca -> ca.notAfter(now.minusSeconds(60))).node();
+        String expired = Files.readString(node.ca());
+        Files.writeString(node.ca(), valid + expired);
+        assertRefused(
+                node.certificate() + " is from a CA that expired at", node.ca().toString());
+
+        new TestCertificates(folder.resolve("certs"), "prod", ca -> ca.notBefore(now.plusSeconds(600))).node();
+        assertRefused(node.certificate() + " is from a CA that is not valid before");
+
+        certificates.node();
+        Files.writeString(node.ca(), expired + valid);
+        assertThat(tenure("--conf", settings("prod", "security: {" + FILES + "}"), "--check"))
+                .as(printed)
+                .isZero();
+    }
+
+    @Test
+    void aCertificateOfTheRightCaIsNotBlamedOnTheCaFile() throws IOException {
+        assertCertificateRefused(
+                NODE,
+                each -> TestCertificates.forLoopback(each).addExtensionUtf8String("1.2.3.4", true, "unknown"),
+                node.certificate() + " is signed by a CA in " + node.ca() + ", but Java refuses it",
+                "critical extension");
     }
 
     @Test

@@ -12,18 +12,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * be a node, so that a user's certificate cannot pose as one.
  */
 final class RoleTrust extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager authorities;
+    private final X509ExtendedTrustManager trust;
+    private final Authorities authorities;
     private final Optional<String> realm;
 
-    RoleTrust(X509ExtendedTrustManager authorities, Optional<String> realm) {
-        this.authorities = authorities;
-        this.realm = realm;
+    RoleTrust(TlsKeys keys) {
+        trust = keys.trust();
+        authorities = new Authorities(keys.authorities());
+        realm = keys.name().map(CertificateName::realm);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        authorities.checkServerTrusted(chain, authType, engine);
+        trust.checkServerTrusted(chain, authType, engine);
+        authorities.requireValidNow(chain, true);
         CertificateName name = CertificateName.of(chain[0])
                 .filter(found -> found.role() == CertificateName.Role.NODE)
                 .orElseThrow(() -> new CertificateException(
@@ -34,7 +37,8 @@ final class RoleTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        authorities.checkClientTrusted(chain, authType, engine);
+        trust.checkClientTrusted(chain, authType, engine);
+        authorities.requireValidNow(chain, false);
         requireRealm(
                 CertificateName.of(chain[0])
                         .orElseThrow(
@@ -51,7 +55,7 @@ final class RoleTrust extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return trust.getAcceptedIssuers();
     }
 
     @Override

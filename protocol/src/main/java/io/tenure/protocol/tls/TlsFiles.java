@@ -1,36 +1,29 @@
 package io.tenure.protocol.tls;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.Signature;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The PEM files of one side of a TLS connection.
+ * The files of one side of a TLS connection, in PEM or DER. Each has at most 1 MiB. A pipe is read only once in a process.
  *
  * @param ca one or more trusted certificates
- * @param certificate this side's certificate, followed by any intermediate ones; null for a client without one
- * @param key its unencrypted key in PKCS#8; null if {@code certificate} is
+ * @param certificate this side's certificate and any intermediate ones, in any order; null for a client without one
+ * @param key its unencrypted key in PKCS#8, PKCS#1 or SEC1; null if {@code certificate} is
  */
 public record TlsFiles(Path ca, Path certificate, Path key) {
-    private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final Pattern ENCRYPTED = Pattern.compile("BEGIN ENCRYPTED|Proc-Type: *4,ENCRYPTED");
 
     /** Reads the files, and checks that the key belongs to the certificate. It blocks. */
     public TlsKeys load() throws TlsFileException {
@@ -38,108 +31,91 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
         if (certificate == null) {
             return new TlsKeys(authorities, List.of(), null);
         }
-        List<X509Certificate> chain = readCertificates(certificate);
-        return new TlsKeys(authorities, chain, readKey(chain.get(0)));
+        List<X509Certificate> certificates = readCertificates(certificate);
+        byte[] encoded = readKey();
+        boolean isKey = false;
+        for (X509Certificate each : likelyOwnerFirst(certificates)) {
+            Optional<PrivateKey> decoded = PrivateKeys.decode(encoded, each.getPublicKey());
+            isKey |= decoded.isPresent();
+            if (decoded.isPresent() && matches(decoded.get(), each.getPublicKey())) {
+                return new TlsKeys(authorities, chainOf(each, certificates), decoded.get());
+            }
+        }
+        throw new TlsFileException(key + (isKey ? "" : " is damaged, or") + " is not the key of " + certificate
+                + "; use the two files that were issued together");
     }
 
-    /** Returns the certificates in a PEM file, at least one. */
+    /** Returns the certificates in a file, at least one. It may also be a PKCS#7 bundle. */
     public static List<X509Certificate> readCertificates(Path file) throws TlsFileException {
         List<X509Certificate> certificates = new ArrayList<>();
+        CredentialFile contents = CredentialFile.read(file);
+        // OpenSSL appends its own settings to such a certificate.
+        boolean hasTrailers = contents.text().contains("BEGIN TRUSTED CERTIFICATE");
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (byte[] block : blocks(read(file), "CERTIFICATE")) {
-                certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block)));
+            for (byte[] block : contents.blocks("(TRUSTED |X509 )?CERTIFICATE|PKCS7", "certificate")) {
+                InputStream in = new ByteArrayInputStream(block);
+                for (var each :
+                        hasTrailers ? List.of(factory.generateCertificate(in)) : factory.generateCertificates(in)) {
+                    certificates.add((X509Certificate) each);
+                }
             }
         } catch (CertificateException | IllegalArgumentException e) {
             throw new TlsFileException(file + " has a damaged or incomplete certificate; copy the file again", e);
         }
         if (certificates.isEmpty()) {
-            throw new TlsFileException(
-                    file + " has no certificate; it must be a PEM file with a line -----BEGIN CERTIFICATE-----");
+            throw new TlsFileException(file + " has no certificate; copy the file again");
         }
         return List.copyOf(certificates);
     }
 
-    private PrivateKey readKey(X509Certificate owner) throws TlsFileException {
-        String text = read(key);
+    private byte[] readKey() throws TlsFileException {
+        CredentialFile contents = CredentialFile.read(key);
+        if (ENCRYPTED.matcher(contents.text()).find()) {
+            throw new TlsFileException(key + " is encrypted; decrypt it with \"openssl pkcs8 -topk8 -nocrypt -in " + key
+                    + " -out NEW.key\"");
+        }
         try {
-            List<byte[]> blocks = blocks(text, "PRIVATE KEY");
-            if (blocks.isEmpty()) {
-                throw new TlsFileException(key + whyNoKey(text));
-            }
-            PrivateKey found = KeyFactory.getInstance(owner.getPublicKey().getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(blocks.get(0)));
-            if (!belongsTo(found, owner)) {
-                throw new TlsFileException(
-                        key + " is not the key of " + certificate + "; use the two files that were issued together");
-            }
-            return found;
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new TlsFileException(
-                    key + " is damaged, or is not the key of " + certificate
-                            + "; use the two files that were issued together",
-                    e);
+            return contents.blocks("(RSA |EC )?PRIVATE KEY", "key").get(0);
+        } catch (IllegalArgumentException e) {
+            throw new TlsFileException(key + " is damaged or incomplete; copy the file again", e);
         }
     }
 
-    private String whyNoKey(String text) {
-        String convert = " with \"openssl pkcs8 -topk8 -nocrypt -in " + key + " -out NEW.key\"";
-        if (text.contains("ENCRYPTED")) {
-            return " is encrypted; decrypt it" + convert;
-        }
-        if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY")) {
-            return " is in PKCS#1 or SEC1 format, but PKCS#8 is needed; convert it" + convert
-                    + ", or set privateKey.encoding: PKCS8 in cert-manager";
-        }
-        return " has no key; it must be a PEM file with a line -----BEGIN PRIVATE KEY-----";
+    /** CAs come last. A certificate that was renewed with the same key comes before its predecessor. */
+    private static List<X509Certificate> likelyOwnerFirst(List<X509Certificate> certificates) {
+        return certificates.stream()
+                .sorted(Comparator.comparing((X509Certificate each) -> each.getBasicConstraints() >= 0)
+                        .thenComparing(X509Certificate::getNotAfter, Comparator.reverseOrder()))
+                .toList();
     }
 
-    private static boolean belongsTo(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        Signature signature = Signature.getInstance(
-                switch (key.getAlgorithm()) {
-                    case "EC" -> "SHA256withECDSA";
-                    case "RSA" -> "SHA256withRSA";
-                    default -> key.getAlgorithm();
-                });
-        byte[] message = certificate.getEncoded();
-        signature.initSign(key);
-        signature.update(message);
-        byte[] signed = signature.sign();
-        signature.initVerify(certificate.getPublicKey());
-        signature.update(message);
-        return signature.verify(signed);
+    private boolean matches(PrivateKey found, PublicKey certified) throws TlsFileException {
+        String unusable =
+                certificate + " has a key of the type " + PrivateKeys.typeOf(certified) + ", and Java cannot use " + key
+                        + " for TLS 1.3; issue it with an RSA, P-256, P-384, P-521 or Ed25519 key";
+        if (!PrivateKeys.hasTlsType(certified)) {
+            throw new TlsFileException(unusable);
+        }
+        try {
+            return PrivateKeys.matches(found, certified);
+        } catch (GeneralSecurityException e) {
+            throw new TlsFileException(unusable, e);
+        }
     }
 
-    /** Throws {@link IllegalArgumentException} if a block is cut off or is not Base64. */
-    private static List<byte[]> blocks(String text, String label) {
-        List<byte[]> blocks = new ArrayList<>();
-        Matcher block = Pattern.compile("-----BEGIN " + label + "-----([^-]*+)(-----END " + label + "-----)?")
-                .matcher(text);
-        while (block.find()) {
-            if (block.group(2) == null) {
-                throw new IllegalArgumentException("a PEM block has no end");
-            }
-            blocks.add(Base64.getDecoder().decode(block.group(1).replaceAll("\\s", "")));
+    /** The JDK needs each certificate to be followed by its issuer, and accepts no others in between. */
+    private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> certificates) {
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next = Optional.of(own);
+        while (next.isPresent()) {
+            X509Certificate last = next.get();
+            chain.add(last);
+            next = certificates.stream()
+                    .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal())
+                            && !chain.contains(each))
+                    .findFirst();
         }
-        return blocks;
-    }
-
-    private static String read(Path file) throws TlsFileException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-            if (bytes.length > FILE_BYTES_MAX) {
-                throw new TlsFileException(
-                        file + " is larger than 1 MiB, so it is not a PEM file of certificates or a key");
-            }
-            // PEM is ASCII, so this also reads a file that Windows has saved as UTF-16.
-            return new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
-        } catch (NoSuchFileException e) {
-            throw new TlsFileException(file + " does not exist", e);
-        } catch (AccessDeniedException e) {
-            throw new TlsFileException(
-                    file + " cannot be read by user " + System.getProperty("user.name") + ": permission denied", e);
-        } catch (IOException e) {
-            throw new TlsFileException(file + " cannot be read: " + e.getMessage(), e);
-        }
+        return List.copyOf(chain);
     }
 }

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -33,7 +34,18 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
         return chain.stream().findFirst().flatMap(CertificateName::of);
     }
 
-    /** Verifies certificates against {@link #authorities}. */
+    /** Checks the dates of the CAs that follow this side's own certificate, which was read from {@code file}. */
+    public void requireValidIntermediates(Path file) throws TlsFileException {
+        for (X509Certificate each : chain.subList(1, chain.size())) {
+            Optional<String> wrong = Authorities.wrongWithDates(each);
+            if (wrong.isPresent()) {
+                throw new TlsFileException(file + " includes the CA " + each.getSubjectX500Principal() + ", which "
+                        + wrong.get() + "; replace it there, or issue a new certificate");
+            }
+        }
+    }
+
+    /** Verifies certificates against {@link #authorities}, whose own dates only {@link Authorities} checks. */
     public X509ExtendedTrustManager trust() {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -55,7 +67,7 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)
                 .endpointIdentificationAlgorithm("HTTPS")
-                .trustManager(new RoleTrust(trust(), name().map(CertificateName::realm)));
+                .trustManager(new RoleTrust(this));
         try {
             return (key == null ? builder : builder.keyManager(key, chain)).build();
         } catch (SSLException e) {
@@ -71,7 +83,7 @@ public record TlsKeys(List<X509Certificate> authorities, List<X509Certificate> c
                     .protocols(PROTOCOL)
                     .clientAuth(ClientAuth.OPTIONAL)
                     .sessionCacheSize(SESSIONS_MAX)
-                    .trustManager(new RoleTrust(trust(), name().map(CertificateName::realm)))
+                    .trustManager(new RoleTrust(this))
                     .build();
         } catch (SSLException e) {
             throw new TlsFileException("the certificates cannot be used for TLS: " + e.getMessage(), e);

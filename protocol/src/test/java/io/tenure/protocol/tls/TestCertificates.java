@@ -19,10 +19,15 @@ public final class TestCertificates {
 
     /** Creates the directory if needed, and writes {@code ca.pem} into it. */
     public TestCertificates(Path directory, String realm) {
+        this(directory, realm, UnaryOperator.identity());
+    }
+
+    /** Like the other constructor, with a CA that {@code change} has adjusted. */
+    public TestCertificates(Path directory, String realm, UnaryOperator<CertificateBuilder> change) {
         this.directory = directory;
         this.realm = realm;
         try {
-            authority = validToday()
+            authority = change.apply(validToday())
                     .subject("CN=test CA " + UUID.randomUUID())
                     .setIsCertificateAuthority(true)
                     .setKeyUsage(true, CertificateBuilder.KeyUsage.keyCertSign)
@@ -36,6 +41,11 @@ public final class TestCertificates {
 
     public Path ca() {
         return directory.resolve("ca.pem");
+    }
+
+    /** The key of the CA, in PEM. */
+    public String caKey() {
+        return authority.getPrivateKeyPEM();
     }
 
     /** The files of a client that has no certificate. */
