@@ -130,6 +130,10 @@ profile: lan
 #   everyMillis: 30000                 # The minimum time between the starts of two passes.
 #   bytesPerSecondMax: 4 MiB           # The rate limit for reading.
 
+# The consistency check compares the data of all members, also after one has started (docs/consistency-check.md).
+# check:
+#   everyMillis: 3600000               # The time between two automatic checks. 0 turns them off.
+
 # Placement moves leadership automatically, without client errors (docs/regions.md). Use the same values on all nodes.
 # placement:
 #   preferredRegion: us-east1          # Prefer members in this region, whatever their priority. By default, no region is preferred.

@@ -1,10 +1,13 @@
 package io.tenure.cli;
 
+import io.tenure.cli.status.CheckStatus;
+import io.tenure.cli.status.CheckTable;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
 import io.tenure.client.TransferResult;
+import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +70,9 @@ final class ClusterCommands {
         public Integer call() {
             ClusterStatus status = kv.client().status();
             Answers.printStatus(kv.out(), kv.format(), status);
+            if (kv.format() == Kv.Format.TEXT) {
+                CheckStatus.lines(status).forEach(kv.out()::println);
+            }
             if (kv.format() == Kv.Format.TEXT && lacksMonitorRole(kv, status)) {
                 kv.out().println("memory, versions and certificate expiry are shown only to the monitor role");
             }
@@ -81,6 +87,36 @@ final class ClusterCommands {
                             ? "no node responded"
                             : "only nodes that were removed from the cluster responded");
             return Kv.NOT_DONE;
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Check that all members have the same data.",
+                "Each member hashes its keys, values and users at the same log index, while reads and writes continue."
+                        + " The exit code is 0 if all members are equal, 6 if any differs, and 2 if some could not be"
+                        + " checked. It needs the admin role."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv check", "  kv check -o json"})
+    static final class Check extends Subcommand {
+        @Override
+        public Integer call() {
+            ConsistencyReport report = kv.client().checkConsistency();
+            if (kv.format() == Kv.Format.JSON) {
+                Answers.printJson(kv.out(), json -> CheckTable.write(json, report));
+            } else {
+                Answers.printRows(kv.out(), CheckTable.rows(report));
+            }
+            if (report.state() != ConsistencyReport.State.EQUAL) {
+                kv.printError(CheckTable.summary(report));
+                return report.state() == ConsistencyReport.State.DIFFERENT ? Kv.DIFFERENT : Kv.NOT_DONE;
+            }
+            if (kv.format() == Kv.Format.TEXT) {
+                kv.out().println(CheckTable.summary(report));
+            }
+            return Kv.DONE;
         }
     }
 

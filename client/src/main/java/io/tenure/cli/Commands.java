@@ -44,6 +44,7 @@ final class Commands {
                     List.of(
                             new Entry("health", ClusterCommands.Health.class),
                             new Entry("status", ClusterCommands.Status.class),
+                            new Entry("check", ClusterCommands.Check.class),
                             new Entry("members", MembersCommand.class),
                             new Entry("user", UserCommand.class),
                             new Entry("slow", ClusterCommands.Slow.class),

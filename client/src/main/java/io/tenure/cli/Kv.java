@@ -40,7 +40,8 @@ import picocli.CommandLine.ScopeType;
             "2:not done, for example because no leader responded; it is safe to retry",
             "3:outcome unknown: the write may or may not have been applied",
             "4:a condition failed, or a required key is absent",
-            "5:denied: a right is missing, or a token or certificate was not accepted"
+            "5:denied: a right is missing, or a token or certificate was not accepted",
+            "6:kv check found members with different data"
         },
         footerHeading = Subcommand.EXAMPLES,
         footer = {
@@ -56,6 +57,7 @@ public final class Kv implements Callable<Integer> {
     static final int UNKNOWN = 3;
     static final int CONDITION_FAILED = 4;
     static final int DENIED = 5;
+    static final int DIFFERENT = 6;
 
     private static final Duration LONG_COMMAND_TIMEOUT = Duration.ofSeconds(30);
 

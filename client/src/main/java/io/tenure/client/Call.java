@@ -7,6 +7,7 @@ import io.tenure.client.logic.Caller;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.client.logic.WriteId;
+import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -413,6 +414,43 @@ abstract class Call<T> {
             } else {
                 end(refusal((Result.Failed) result));
             }
+        }
+
+        @Override
+        TenureException leave(String because, Throwable cause) {
+            return new NotDoneException("not done: " + because, -1, -1, cause);
+        }
+    }
+
+    /** One request that starts or polls a consistency check. */
+    static final class Check extends Call<ClientReply> {
+        private static final long POLL_NANOS = 50_000_000;
+
+        private final CheckRequest request;
+
+        Check(CheckRequest request, long deadlineNanos) {
+            super(deadlineNanos);
+            this.request = request;
+        }
+
+        @Override
+        long start(RequestLogic logic, long now) {
+            long pauseNanos = request.getNumber() == 0 ? 0 : Math.min(POLL_NANOS, (deadlineNanos - now) / 2);
+            return logic.check(now, request, pauseNanos, deadlineNanos);
+        }
+
+        @Override
+        void finish(Result result) {
+            if (result instanceof Result.Check check) {
+                future.complete(check.reply());
+                return;
+            }
+            Result.Failed failed = (Result.Failed) result;
+            // Only an old leader calls this request invalid, which is not the caller's mistake.
+            end(
+                    failed.failure() == Result.Failure.INVALID && failed.refusal() != Outcome.DENIED
+                            ? leave(failed.reason(), null)
+                            : refusal(failed));
         }
 
         @Override

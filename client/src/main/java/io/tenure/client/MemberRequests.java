@@ -2,9 +2,13 @@ package io.tenure.client;
 
 import io.tenure.client.logic.MemberChangeLogic;
 import io.tenure.client.members.ChangeOptions;
+import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
+import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.CheckResult;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.MemberRole;
 import io.tenure.protocol.proto.MemberUpdate;
@@ -12,14 +16,20 @@ import io.tenure.protocol.proto.MembersRequest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 
-/** Lists and changes the members, on the calling thread. */
+/** Lists, changes and compares the members, on the calling thread. */
 final class MemberRequests {
     private static final String ADVICE = "The change may still be in progress, and it is safe to repeat it.";
+
+    /** Each new leader starts a consistency check again. */
+    private static final int CHECK_TERMS_MAX = 5;
 
     private final ClientLoop loop;
     private final Function<Call<ClientReply>, ClientReply> await;
@@ -152,5 +162,45 @@ final class MemberRequests {
 
     private static Optional<Duration> duration(long millis) {
         return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+
+    ConsistencyReport check() {
+        CheckRequest request = CheckRequest.getDefaultInstance();
+        Set<Long> terms = new HashSet<>();
+        while (terms.size() <= CHECK_TERMS_MAX) {
+            ClientReply reply = await.apply(new Call.Check(request, loop.deadlineNanos()));
+            if (reply.getCheck().hasResult()) {
+                return report(reply.getNodeId(), reply.getCheck().getResult());
+            }
+            request = reply.getCheck().getNext();
+            terms.add(request.getTerm());
+        }
+        throw new NotDoneException(
+                "not done: the leader changed " + CHECK_TERMS_MAX + " times during the check", -1, -1, null);
+    }
+
+    private static ConsistencyReport report(int leader, CheckResult result) {
+        return new ConsistencyReport(
+                result.getIndex(),
+                leader,
+                result.getUndecided(),
+                result.getMembersList().stream().map(MemberRequests::checked).toList());
+    }
+
+    private static ConsistencyReport.Node checked(MemberCheck member) {
+        ConsistencyReport.State state = switch (member.getState()) {
+            case EQUAL -> ConsistencyReport.State.EQUAL;
+            case DIFFERENT -> ConsistencyReport.State.DIFFERENT;
+            case NOT_CHECKED, UNRECOGNIZED -> ConsistencyReport.State.NOT_CHECKED;
+        };
+        Optional<ConsistencyReport.Data> data = Optional.of(member)
+                .filter(MemberCheck::hasHash)
+                .map(MemberCheck::getHash)
+                .map(hash -> new ConsistencyReport.Data(
+                        member.getGroup(),
+                        HexFormat.of().toHexDigits(hash.getHash()),
+                        hash.getKeys(),
+                        hash.getExpiringKeys()));
+        return new ConsistencyReport.Node(member.getNodeId(), state, data, member.getReason());
     }
 }

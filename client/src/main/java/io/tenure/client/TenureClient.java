@@ -6,6 +6,7 @@ import io.tenure.client.driver.ClientThread;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.logic.RangeDeletion;
 import io.tenure.client.members.ChangeOptions;
+import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
 import io.tenure.client.members.MemberChange;
 import io.tenure.client.security.Credentials;
@@ -490,6 +491,17 @@ public final class TenureClient implements AutoCloseable {
     /** Returns the methods that list and change the users of a secured cluster. */
     public Users users() {
         return new Users(loop, this::await, index -> StatusRound.awaitApplied(loop, options.addresses(), index));
+    }
+
+    /**
+     * Compares the data of all members at one log index, which includes every write that was acknowledged before this call. Reads and
+     * writes continue meanwhile. The call blocks until the members have hashed their data, which can take longer than the client's timeout.
+     *
+     * @throws NotDoneException if no leader responds within the timeout, the leader keeps changing, or its version has no such check
+     * @throws DeniedException if the client lacks the admin role
+     */
+    public ConsistencyReport checkConsistency() {
+        return new MemberRequests(loop, this::await).check();
     }
 
     private static int requireNode(int node) {

@@ -51,6 +51,7 @@ public record Settings(
         SettingsLimits limits,
         SettingsSnapshots snapshots,
         SettingsScrub scrub,
+        SettingsCheck check,
         SettingsPlacement placement,
         SettingsRedis redis,
         SettingsHttp http,
@@ -294,6 +295,7 @@ public record Settings(
                 .append(dump.enabled() && !dumpsValues ? ", without values" : "")
                 .append('\n');
         text.append(snapshots.summary()).append('\n');
+        text.append(check.summary()).append('\n');
         text.append(scrub.summary()).append('\n').append(limits.summary());
         return text.toString();
     }

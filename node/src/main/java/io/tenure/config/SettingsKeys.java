@@ -27,6 +27,7 @@ public final class SettingsKeys {
             "limits",
             "snapshots",
             "scrub",
+            "check",
             "placement",
             "redis",
             "http",
@@ -44,6 +45,7 @@ public final class SettingsKeys {
 
     static final List<String> SCRUB = componentsOf(SettingsScrub.class);
 
+    static final List<String> CHECK = componentsOf(SettingsCheck.class);
     static final List<String> PLACEMENT = componentsOf(SettingsPlacement.class);
 
     static final List<String> REDIS = componentsOf(SettingsRedis.class);
@@ -52,27 +54,18 @@ public final class SettingsKeys {
     static final List<String> DUMP = Stream.concat(componentsOf(Settings.Dump.class).stream(), Stream.of("values"))
             .toList();
 
-    private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(
-            "",
-            TOP,
-            "limits.",
-            LIMITS,
-            "dump.",
-            DUMP,
-            "snapshots.",
-            SNAPSHOTS,
-            "scrub.",
-            SCRUB,
-            "placement.",
-            PLACEMENT,
-            "redis.",
-            REDIS,
-            "http.",
-            HTTP,
-            "security.",
-            SECURITY,
-            "electionTimeoutMillis.",
-            RANGE));
+    private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.ofEntries(
+            Map.entry("", TOP),
+            Map.entry("limits.", LIMITS),
+            Map.entry("dump.", DUMP),
+            Map.entry("snapshots.", SNAPSHOTS),
+            Map.entry("scrub.", SCRUB),
+            Map.entry("placement.", PLACEMENT),
+            Map.entry("redis.", REDIS),
+            Map.entry("http.", HTTP),
+            Map.entry("security.", SECURITY),
+            Map.entry("electionTimeoutMillis.", RANGE),
+            Map.entry("check.", CHECK)));
 
     /** Names that differ in more letters than this are not alike. */
     private static final int DISTANCE_MAX = 4;

@@ -121,6 +121,7 @@ final class SettingsParser {
                 SettingsLimits.read(top.section("limits", SettingsKeys.LIMITS)),
                 SettingsSnapshots.read(top.section("snapshots", SettingsKeys.SNAPSHOTS)),
                 SettingsScrub.read(top.section("scrub", SettingsKeys.SCRUB)),
+                SettingsCheck.read(top.section("check", SettingsKeys.CHECK)),
                 SettingsPlacement.read(
                         top.section("placement", SettingsKeys.PLACEMENT),
                         listsAll ? members : List.of(),

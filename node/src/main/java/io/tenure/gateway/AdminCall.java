@@ -3,7 +3,7 @@ package io.tenure.gateway;
 import io.tenure.protocol.proto.ClientRequest;
 
 /**
- * A request to list or change the members or the users, on its way to the Raft agent.
+ * A request to list or change the members or the users, or for a consistency check, on its way to the Raft agent.
  *
  * @param usersVersion the version of the users that has admitted it
  */

@@ -204,7 +204,7 @@ public final class ClientGateway implements Stage {
             case OPEN_SESSION -> onOpenSession(client, id);
             case TRANSFER -> onTransfer(client, id, request.getTransfer());
             case BACKUP -> onBackup(client, id, request.getBackup());
-            case MEMBERS, USERS -> onAdmin(client, request);
+            case MEMBERS, USERS, CHECK -> onAdmin(client, request);
             case SCRIPT -> onScript(client, id, request.getScript());
             case STATUS -> onStatus(client, id, request.getStatus());
             default -> onWrite(client, id, Objects.requireNonNull(requests.write(), "neither a write nor known here"));

@@ -122,10 +122,13 @@ final class RequestGate {
                         ? "BACKUP from index " + request.getBackup().getLeastIndex()
                         : null;
             case MEMBERS -> Needs.isChange(request.getMembers()) ? describe(request.getMembers()) : null;
+            case CHECK -> "CHECK";
             case USERS -> describe(request.getUsers());
             default -> null;
         };
-        if (action != null && (request.hasTransfer() || !action.equals(previous))) {
+        boolean isNew = request.hasTransfer()
+                || (request.hasCheck() && request.getCheck().getNumber() == 0);
+        if (action != null && (isNew || !action.equals(previous))) {
             access.audit().allowed(caller, action);
         }
         return action == null ? previous : action;

@@ -56,9 +56,9 @@ final class RequestValidator {
             case MEMBERS ->
                 Limits.tooLong("members request", request.getMembers().getSerializedSize(), MEMBERS_BYTES_MAX);
             case USERS -> UserRules.wrongWith(request.getUsers());
-            case OPEN_SESSION, TRANSFER, SCRIPT -> null;
+            case OPEN_SESSION, TRANSFER, SCRIPT, CHECK -> null;
             case OPERATION_NOT_SET ->
-                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users or script";
+                "a request needs an operation: set, get, transaction, get_many, scan, watch, open_session, transfer, status, backup, members, users, script or check";
         };
     }
 

@@ -7,12 +7,13 @@ import io.tenure.raft.Input;
 import io.tenure.raft.Outcome;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Role;
+import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.members.MemberRequests;
 import io.tenure.replica.users.UserRequests;
 import java.util.function.Consumer;
 
-/** Serves the requests about members and users at the leader. Confined to the Raft agent's thread. */
-record AdminRequests(Raft raft, MemberRequests members, UserRequests users) {
+/** Serves the requests about members, users and consistency at the leader. Confined to the Raft agent's thread. */
+record AdminRequests(Raft raft, MemberRequests members, UserRequests users, ConsistencyCheck check) {
     /** Returns the response; {@code step} passes an input to the core. */
     Response serve(AdminCall call, Consumer<Input> step) {
         if (raft.role() != Role.LEADER) {
@@ -20,6 +21,9 @@ record AdminRequests(Raft raft, MemberRequests members, UserRequests users) {
         }
         if (!users.lines().isCurrent(call.usersVersion())) {
             return refuse(call, Outcome.BUSY);
+        }
+        if (call.request().hasCheck()) {
+            return check.serve(call.ticket(), call.request().getCheck());
         }
         return call.request().hasMembers()
                 ? members.serve(call.ticket(), call.request().getMembers(), step)

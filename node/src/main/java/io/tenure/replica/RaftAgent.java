@@ -1,5 +1,6 @@
 package io.tenure.replica;
 
+import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.PeerRepairs;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.kv.store.SessionTable;
@@ -271,6 +272,8 @@ final class RaftAgent implements Stage {
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
             queues.log().repairs.ask(new PeerRepairs.Question(aside.from, request, committed));
             snapshots.onWanted(request.lowestIndex());
+        } else if (aside.message instanceof CheckMessage check) {
+            members.requests().check().receive(now, aside.from, check.frame());
         } else {
             placement.receive(now, aside.from, aside.message);
             published.roundTripNanos.set(placement.ownRoundTripNanos());
@@ -469,6 +472,7 @@ final class RaftAgent implements Stage {
                 .drainAnswers(answer -> queues.sender()
                         .send(answer.peer(), answer.reply().with(raft.members().committed())));
         placement.send(queues.sender());
+        members.requests().check().turn(now, queues.sender());
         for (Output.Send send : output.messages()) {
             boolean sent = queues.sender().send(send.to(), send.message());
             if (!sent && isRpc(send.message())) {

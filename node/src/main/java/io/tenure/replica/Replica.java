@@ -20,6 +20,9 @@ import io.tenure.protocol.TenureVersion;
 import io.tenure.raft.Input;
 import io.tenure.raft.Raft;
 import io.tenure.raft.Recovered;
+import io.tenure.replica.check.CheckFindings;
+import io.tenure.replica.check.ConsistencyCheck;
+import io.tenure.replica.check.HashStage;
 import io.tenure.replica.dump.AuditLog;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
@@ -61,6 +64,8 @@ public final class Replica {
     private final RaftAgent raftAgent;
     private final ClientGateway gateway;
     private final Access access;
+    private final HashStage hashing;
+    private final CheckFindings checkFindings;
 
     /**
      * Recovers the data directory and creates the stages.
@@ -71,6 +76,8 @@ public final class Replica {
         Inbox<Response> responses = new Inbox<>(RaftQueues.RESPONSES_MAX, wakeups.gateway, wakeups.raft);
         Inbox<ApplyBatch> batches = new Inbox<>(RaftQueues.APPLY_BATCHES_MAX, wakeups.applier, wakeups.raft);
         storage = new ReplicaStorage(settings, dependencies, wakeups, published, events, batches, responses);
+        hashing = new HashStage(storage.applier, dependencies.clock(), wakeups.check, wakeups.applier, wakeups.raft);
+        checkFindings = new CheckFindings(settings.nodeId(), dependencies.clock());
         access = new Access(
                 new AppliedUsers(() -> storage.store.cluster().users()),
                 storage.audit.map(Audit.class::cast).orElse(Audit.NONE));
@@ -153,7 +160,14 @@ public final class Replica {
                         lines,
                         upgrade,
                         dependencies.clock(),
-                        dependencies.tls().dialsTls()));
+                        dependencies.tls().dialsTls()),
+                new ConsistencyCheck(
+                        settings,
+                        raft,
+                        store(),
+                        hashing::hashAt,
+                        checkFindings,
+                        dependencies.clock().nanoTime()));
     }
 
     private ClientGateway newGateway(
@@ -180,6 +194,7 @@ public final class Replica {
         SortedMap<String, LongSupplier> metrics =
                 new TreeMap<>(dependencies.tls().statusNumbers());
         StateMachine store = store();
+        metrics.putAll(checkFindings.statusNumbers());
         metrics.put("dataBytes", store::dataBytes);
         metrics.put("dataBytesMax", store::dataBytesMax);
         metrics.put("dumpErrors", storage.dump::errors);
@@ -213,6 +228,10 @@ public final class Replica {
     /** Records the traffic since the last call, and returns the nanoseconds until the next one. Call it on the gateway's thread. */
     public long sampleTraffic() {
         return gateway.reports().sampleTraffic();
+    }
+
+    public CheckFindings checkFindings() {
+        return checkFindings;
     }
 
     public RaftMeter raftMeter() {
@@ -286,6 +305,10 @@ public final class Replica {
         return new Part(storage.scrub, wakeups.scrub);
     }
 
+    public Part checkStage() {
+        return new Part(hashing, wakeups.check);
+    }
+
     public Part backupStage() {
         return new Part(storage.backups, wakeups.backup);
     }
@@ -310,6 +333,7 @@ public final class Replica {
                 snapshotStage(),
                 scrubStage(),
                 backupStage(),
+                checkStage(),
                 dumpStage(),
                 applierStage(),
                 gatewayStage(),

@@ -13,4 +13,5 @@ final class Wakeups {
     final Wakeup snapshot = new Wakeup();
     final Wakeup scrub = new Wakeup();
     final Wakeup backup = new Wakeup();
+    final Wakeup check = new Wakeup();
 }

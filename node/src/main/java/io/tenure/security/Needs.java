@@ -52,7 +52,7 @@ public interface Needs {
                                 ? Privilege.MONITOR
                                 : Privilege.IDENTITY);
             case MEMBERS -> of(isChange(request.getMembers()) ? Privilege.MEMBERS : Privilege.MONITOR);
-            case TRANSFER, BACKUP -> of(Privilege.ADMIN);
+            case TRANSFER, BACKUP, CHECK -> of(Privilege.ADMIN);
             case USERS -> of(Privilege.USERS);
             case OPERATION_NOT_SET -> visitor -> {};
         };

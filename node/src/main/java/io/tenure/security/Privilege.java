@@ -10,7 +10,7 @@ public enum Privilege {
     MONITOR,
     /** Changing the members. A node certificate may do that too, because {@code tenure join} has no other. */
     MEMBERS,
-    /** Leadership transfers and backups. */
+    /** Leadership transfers, backups and consistency checks. */
     ADMIN,
     /** Listing and changing users. It is the only privilege that callers without TLS never have. */
     USERS

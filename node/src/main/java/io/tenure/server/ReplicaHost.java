@@ -138,6 +138,7 @@ final class ReplicaHost implements AutoCloseable {
                         replica.logStage(),
                         replica.snapshotStage(),
                         replica.scrubStage(),
+                        replica.checkStage(),
                         replica.backupStage())
                 .forEach(runners::startThread);
         for (Replica.Part part : List.of(replica.applierStage(), replica.raftStage())) {

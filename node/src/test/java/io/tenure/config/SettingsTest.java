@@ -171,6 +171,7 @@ final class SettingsTest {
                                 + " requests, rotated at 64 MiB, 2 older files kept",
                         "a snapshot every 128 MiB of log, 64 MiB of log kept below it, written and sent at up to 64 MiB "
                                 + "per second",
+                        "consistency check every 3600000 ms",
                         "all files verified every 30000 ms at up to 4 MiB per second",
                         "limits: keyBytesMax 4096, valueBytesMax 1 MiB, connectionsMax 10000, clientRingBytes 16 MiB, "
                                 + "sessionsMax 10000, requestWindow 4096, outstandingRequestsMax 65536, "
@@ -236,7 +237,12 @@ final class SettingsTest {
         String text = Files.readString(LOCAL.resolve("node0.yaml"));
         List<String> placement = List.of("settleMillis", "byLatency"); // a preferred region has no default
         List<String> keys = Stream.of(
-                        SettingsKeys.TOP, SettingsKeys.LIMITS, SettingsKeys.SNAPSHOTS, placement, SettingsKeys.DUMP)
+                        SettingsKeys.TOP,
+                        SettingsKeys.LIMITS,
+                        SettingsKeys.SNAPSHOTS,
+                        SettingsKeys.CHECK,
+                        placement,
+                        SettingsKeys.DUMP)
                 .flatMap(List::stream)
                 .toList();
         String spelledOut = Pattern.compile("(?m)^# (?= *(?:" + String.join("|", keys) + "):)")

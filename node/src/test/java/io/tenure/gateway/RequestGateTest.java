@@ -16,6 +16,7 @@ import io.tenure.protocol.Frames;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.Spans;
 import io.tenure.protocol.proto.BackupRequest;
+import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.GetManyRequest;
@@ -126,6 +127,12 @@ final class RequestGateTest {
             case OPEN_SESSION -> Map.of(request().setOpenSession(OpenSessionRequest.getDefaultInstance()), IDENTIFIED);
             case STATUS -> Map.of(status(false), IDENTIFIED, status(true), MONITORS);
             case TRANSFER -> Map.of(request().setTransfer(TransferRequest.getDefaultInstance()), ADMINS);
+            case CHECK ->
+                Map.of(
+                        request().setCheck(CheckRequest.getDefaultInstance()),
+                        ADMINS,
+                        request().setCheck(CheckRequest.newBuilder().setNumber(7)),
+                        ADMINS);
             case BACKUP ->
                 Map.of(
                         request().setBackup(BackupRequest.getDefaultInstance()),

@@ -13,6 +13,7 @@ import io.tenure.gateway.ClientQueues;
 import io.tenure.gateway.ClientRing;
 import io.tenure.gateway.Write;
 import io.tenure.kv.store.Applier;
+import io.tenure.kv.store.HashJob;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.ApplyBatch;
@@ -37,6 +38,8 @@ import io.tenure.raft.Raft;
 import io.tenure.raft.RaftLog;
 import io.tenure.raft.Recovered;
 import io.tenure.raft.TimeReading;
+import io.tenure.replica.check.CheckFindings;
+import io.tenure.replica.check.ConsistencyCheck;
 import io.tenure.replica.dump.NodeListener;
 import io.tenure.replica.members.FormatUpgrade;
 import io.tenure.replica.members.MemberPublisher;
@@ -392,7 +395,14 @@ final class RaftAgentTest {
                 new AdminRequests(
                         raft,
                         new MemberRequests(raft, upgrade, settings, published.placement, new SplittableRandom(1)),
-                        new UserRequests(raft, userLines(published), upgrade, clock::get, true)),
+                        new UserRequests(raft, userLines(published), upgrade, clock::get, true),
+                        new ConsistencyCheck(
+                                settings,
+                                raft,
+                                store,
+                                index -> new HashJob(index, job -> false),
+                                new CheckFindings(0, clock::get),
+                                0)),
                 new MemberPublisher(settings.self().asVoter(), published, queues.sender(), () -> {}),
                 new LeaderPlacement(settings, new PlacementState()));
         return new RaftAgent(

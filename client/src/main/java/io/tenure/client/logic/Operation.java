@@ -1,6 +1,7 @@
 package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.ForwardedCaller;
@@ -69,6 +70,8 @@ final class Operation {
     /** The request, if this operation lists or changes users. */
     UsersRequest users;
 
+    /** The request, if this operation starts or polls a consistency check. */
+    CheckRequest check;
     /** The request, if this operation hands a script to the leader. */
     ScriptRequest script;
 

@@ -71,6 +71,7 @@ final class Outcomes {
                                         .setTarget(operation.target)
                                         .build());
             case MEMBERS -> request.setMembers(operation.members);
+            case CHECK -> request.setCheck(operation.check);
             case USERS -> request.setUsers(operation.users);
             case SCRIPT -> request.setScript(operation.script);
             case BACKUP, OPERATION_NOT_SET ->
@@ -96,6 +97,7 @@ final class Outcomes {
             case SCAN, WATCH -> new Result.Spanned(reply);
             case STATUS -> new Result.Status(reply.getStatus());
             case MEMBERS -> new Result.Members(reply);
+            case CHECK -> new Result.Check(reply);
             case USERS -> new Result.Users(reply);
             case SCRIPT -> new Result.Scripted(reply.getScript());
             case TRANSFER -> new Result.Transferred(reply.getLeaderId(), reply.getTerm());
@@ -218,6 +220,10 @@ final class Outcomes {
     static String whyInvalid(Operation operation, ClientReply reply) {
         if (!isUnknownRequest(reply)) {
             return reply.getReason();
+        }
+        if (operation.kind == OperationCase.CHECK) {
+            return "node " + reply.getNodeId()
+                    + " leads, and runs an old version that has no consistency check; upgrade all nodes first";
         }
         if (operation.kind == OperationCase.USERS) {
             return "node " + reply.getNodeId() + " runs an old version that has no users; upgrade all nodes first";

@@ -3,6 +3,7 @@ package io.tenure.client.logic;
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result.Failure;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
@@ -197,6 +198,17 @@ public final class RequestLogic {
     public long members(long now, MembersRequest request, long pauseNanos, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.MEMBERS, now, deadlineNanos);
         operation.members = request;
+        return submitAfter(now, pauseNanos, operation);
+    }
+
+    /** Starts or polls a consistency check at the leader, after a pause. Such a request is always safe to retry. */
+    public long check(long now, CheckRequest request, long pauseNanos, long deadlineNanos) {
+        Operation operation = delivery.operation(OperationCase.CHECK, now, deadlineNanos);
+        operation.check = request;
+        return submitAfter(now, pauseNanos, operation);
+    }
+
+    private long submitAfter(long now, long pauseNanos, Operation operation) {
         if (admit(operation)) {
             delivery.submitAt(now + pauseNanos, operation);
         }
@@ -208,11 +220,7 @@ public final class RequestLogic {
     public long users(long now, UsersRequest request, long pauseNanos, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.USERS, now, deadlineNanos);
         operation.users = request;
-        if (admit(operation)) {
-            delivery.submitAt(now + pauseNanos, operation);
-        }
-        wantTurn(now);
-        return operation.id;
+        return submitAfter(now, pauseNanos, operation);
     }
 
     /**
@@ -333,9 +341,10 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    /** Only the leader must know requests about the members. It can list them, and remove a node that was never upgraded. */
+    /** Only the leader must know checks and requests about the members. It can, for example, remove a node that was never upgraded. */
     private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
-        return attempt.operation().kind == OperationCase.MEMBERS
+        OperationCase kind = attempt.operation().kind;
+        return (kind == OperationCase.MEMBERS || kind == OperationCase.CHECK)
                 && Outcomes.isUnknownRequest(reply)
                 && reply.getLeaderId() != reply.getNodeId();
     }

@@ -47,6 +47,9 @@ public sealed interface Result {
     /** The leader's response to a request about users. */
     record Users(ClientReply reply) implements Result {}
 
+    /** The leader's response to a request for a consistency check. */
+    record Check(ClientReply reply) implements Result {}
+
     /** The leader has run a script, or has given up on it. */
     record Scripted(ScriptReply reply) implements Result {}
 

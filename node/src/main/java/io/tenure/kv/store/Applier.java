@@ -12,6 +12,7 @@ import io.tenure.stage.Stage;
 import io.tenure.stage.TurnBudget;
 import io.tenure.storage.entry.LineParser;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Applies committed entries in order and then responds, so an acknowledged write is visible to every reader. It is fed
@@ -50,6 +51,10 @@ public final class Applier implements Stage {
 
     private long cleanAtNanos = NEVER;
 
+    private final AtomicReference<HashJob> orderedHash = new AtomicReference<>();
+    /** The job whose index has not been reached yet, or null. */
+    private HashJob dueHash;
+
     /** Is notified of all applied entries, except those replayed at a restart. */
     public interface AppliedListener {
         /**
@@ -84,6 +89,7 @@ public final class Applier implements Stage {
         budget.beginTurn();
         for (int batch = 0; batch < BATCHES_A_TURN && !store.isLoading(); batch++) {
             if (current == null && batches.drain(this::begin, 1) == 0) {
+                takeHashOrder();
                 return clean();
             }
             if (!store.isLoading() && (!continueBatch() || budget.isSpent())) {
@@ -91,7 +97,7 @@ public final class Applier implements Stage {
             }
         }
         // The snapshot loader wakes this stage when it is done.
-        return batches.isEmpty() || store.isLoading() ? 0 : 1;
+        return store.isLoading() || (batches.isEmpty() && orderedHash.get() == null) ? 0 : 1;
     }
 
     /** A snapshot that is closed leaves much to clean. That takes a small share of the processor, unless the memory is needed. */
@@ -118,7 +124,29 @@ public final class Applier implements Stage {
         return "applier";
     }
 
+    /** Replaces any job that still waits for its index. The index is met if no later entry has been queued yet. Any thread. */
+    public void orderHash(HashJob job) {
+        orderedHash.set(job);
+    }
+
+    /** Only between batches, because inside one the store is ahead of its applied index. */
+    private void takeHashOrder() {
+        if (orderedHash.get() != null) {
+            dueHash = orderedHash.getAndSet(null);
+        }
+        beginHashIfDue(store.appliedIndex());
+    }
+
+    private void beginHashIfDue(long reachedIndex) {
+        if (dueHash != null && reachedIndex >= dueHash.index()) {
+            HashJob job = dueHash;
+            dueHash = null;
+            job.begin(store, reachedIndex);
+        }
+    }
+
     private void begin(ApplyBatch batch) {
+        takeHashOrder();
         current = batch;
         entriesDone = 0;
         readsDone = -1;
@@ -197,7 +225,11 @@ public final class Applier implements Stage {
         while (store.isInTransaction() && !budget.isSpent()) {
             budget.spend(TurnBudget.ITEM_BYTES + store.applyNextChange(parser));
         }
-        return !store.isInTransaction();
+        if (store.isInTransaction()) {
+            return false;
+        }
+        beginHashIfDue(index);
+        return true;
     }
 
     private void orderSnapshot(ApplyBatch batch) {

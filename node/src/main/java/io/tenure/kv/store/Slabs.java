@@ -185,6 +185,10 @@ final class Slabs {
         return copyOut(slab, offset, false);
     }
 
+    static long revision(byte[] slab, int offset) {
+        return (long) LONGS.get(slab, offset + UNIT_BYTES) & ~DEADLINE_BIT;
+    }
+
     /** Of the record; 0 if it has none. */
     static long deadlineMillis(byte[] slab, int offset) {
         if (((long) LONGS.get(slab, offset + UNIT_BYTES) & DEADLINE_BIT) == 0) {
@@ -195,13 +199,12 @@ final class Slabs {
     }
 
     private static byte[] copyOut(byte[] slab, int offset, boolean withValue) {
-        long stamp = (long) LONGS.get(slab, offset + UNIT_BYTES);
         long deadlineMillis = deadlineMillis(slab, offset);
         int keyLength = keyLength(slab, offset);
         int valueLength = valueLength(slab, offset) - deadlineBytes(deadlineMillis);
         return KeyValue.stamp(
                 KeyValue.copyOf(slab, offset + HEADER_BYTES, keyLength, withValue ? valueLength : 0),
-                stamp & ~DEADLINE_BIT,
+                revision(slab, offset),
                 deadlineMillis);
     }
 

@@ -394,6 +394,16 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return new SortedImage(values.image(), switchIndex);
     }
 
+    /** Like {@link #snapshot}, but in no order. */
+    KeyTable.Image image() {
+        return values.image();
+    }
+
+    /** How often a snapshot has begun to replace all data. Any thread. */
+    long loads() {
+        return loads.get();
+    }
+
     /** Begins to load a snapshot: what was there is gone. Nobody reads before {@link #finishLoad}, as no lease covers it. */
     public void startLoad() {
         appliedIndex = LOADING;

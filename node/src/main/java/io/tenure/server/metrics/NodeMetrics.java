@@ -7,6 +7,7 @@ import io.tenure.gateway.GatewayMeter;
 import io.tenure.kv.store.StateMachine;
 import io.tenure.model.NodeStatus;
 import io.tenure.protocol.TenureVersion;
+import io.tenure.protocol.proto.MemberCheck;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import io.tenure.raft.Member;
@@ -14,6 +15,7 @@ import io.tenure.raft.Role;
 import io.tenure.raft.lease.Lease;
 import io.tenure.replica.RaftMeter;
 import io.tenure.replica.Replica;
+import io.tenure.replica.check.CheckFindings;
 import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.transport.Network;
@@ -89,6 +91,7 @@ public final class NodeMetrics {
             addData(text, status, replica.store());
             addLease(text, replica.published().lease.get(), replica.raftMeter());
             addReadLeases(text, replica);
+            addChecks(text, replica.checkFindings());
             List<Integer> voters = replica.published().members.get().current().voters();
             addPeers(text, replica.raftMeter(), voters);
             addClients(text, replica.gateway().meter());
@@ -100,6 +103,27 @@ public final class NodeMetrics {
             addWrites(text, replica.gateway().recorder(), voters);
         }
         return text.build();
+    }
+
+    private static void addChecks(MetricText text, CheckFindings findings) {
+        text.counter("tenure_checks", "The consistency checks in which this node took part.", findings.checks());
+        text.counter(
+                "tenure_check_differences",
+                "The consistency checks that found different data on any member.",
+                findings.differences());
+        text.gauge(
+                "tenure_check_differed",
+                "1 if this node has differed from the majority since it started, otherwise 0.",
+                one(findings.differedAtIndex() > 0));
+        text.gauge(
+                "tenure_check_unchecked_members",
+                "The members that the last consistency check could not compare.",
+                findings.members(MemberCheck.State.NOT_CHECKED).size());
+        long ageMillis = findings.ageMillis();
+        text.gauge(
+                "tenure_check_age_seconds",
+                "The time since the last consistency check. +Inf before the first.",
+                ageMillis < 0 ? Double.POSITIVE_INFINITY : ageMillis / MILLIS_PER_SECOND);
     }
 
     private void addSecurity(MetricText text) {

@@ -7,6 +7,7 @@ import static io.tenure.transport.peer.FieldChecks.malformed;
 import static io.tenure.transport.peer.FieldChecks.millis;
 import static io.tenure.transport.peer.FieldChecks.term;
 
+import io.tenure.cluster.CheckMessage;
 import io.tenure.cluster.Ping;
 import io.tenure.cluster.Pong;
 import io.tenure.cluster.RepairMessage;
@@ -14,6 +15,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.AppendEntry;
 import io.tenure.protocol.proto.AppendEntryReply;
 import io.tenure.protocol.proto.Batch;
+import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.RequestVote;
 import io.tenure.protocol.proto.RequestVoteReply;
@@ -80,6 +82,8 @@ public final class PeerCodec {
             frame.setReadIndex(ReadIndexCodec.encode(question));
         } else if (message instanceof Message.ReadIndexReply reply) {
             frame.setReadIndexReply(ReadIndexCodec.encode(reply));
+        } else if (message instanceof CheckMessage check) {
+            frame.setCheck(check.frame());
         } else if (message instanceof Ping ping) {
             frame.setReadIndex(ReadIndexCodec.encode(ping));
         } else {
@@ -107,9 +111,23 @@ public final class PeerCodec {
             case LEASE_RELEASE -> ReleaseCodec.decode(from, frame.getLeaseRelease());
             case READ_INDEX -> ReadIndexCodec.decode(frame.getReadIndex());
             case READ_INDEX_REPLY -> ReadIndexCodec.decode(frame.getReadIndexReply());
+            case CHECK -> decode(frame.getCheck());
             case PUBLICATIONS -> throw new MalformedFrameException("publications are no message for the Raft agent");
             case MESSAGE_NOT_SET -> throw new MalformedFrameException("a peer frame without a message");
         };
+    }
+
+    private static CheckMessage decode(CheckFrame check) throws MalformedFrameException {
+        String what = "CheckFrame";
+        term(what, check.getTerm());
+        atLeast(what, "number", check.getNumber(), 0);
+        index(what, "hash_at_index", check.getHashAtIndex());
+        index(what, "wanted_at_index", check.getWantedAtIndex());
+        index(what, "index", check.getResult().getIndex());
+        if (check.getResult().getMembersCount() > Configuration.MEMBERS_MAX) {
+            throw malformed(what, "a result with more than " + Configuration.MEMBERS_MAX + " members");
+        }
+        return new CheckMessage(check);
     }
 
     private RequestVote encode(Message.RequestVote request) {

@@ -1,0 +1,147 @@
+package io.tenure.kv.store;
+
+import io.tenure.storage.entry.KeyHash;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.function.Predicate;
+
+/**
+ * Hashes the replicated state at one log index. The applier takes an image there, and one other thread hashes it in steps. Any thread may
+ * read the state or cancel the job. The hash is a sum, so it does not depend on the order of the table.
+ */
+public final class HashJob {
+    /** Raise it with any change to what is hashed, or how. Members with different versions are not compared. */
+    public static final int VERSION = 1;
+
+    private static final int STEP_BYTES = 256 << 10;
+
+    /** The last three are final. */
+    public enum State {
+        WAITING,
+        HASHING,
+        HASHED,
+        MISSED,
+        SHORT_OF_MEMORY
+    }
+
+    private final long index;
+    private final Predicate<HashJob> handOver;
+    private final ByteBuffer fields = ByteBuffer.allocate(Integer.BYTES + 3 * Long.BYTES);
+    private volatile State state = State.WAITING;
+    private volatile boolean isCancelled;
+
+    private StateMachine store;
+    private KeyTable.Image image;
+    private Collection<String> users;
+    private long switchIndex;
+    private long loads;
+    private long[] bucket = {};
+    private int nextInBucket;
+    private long hash;
+    private int keys;
+    private int expiringKeys;
+
+    /** {@code handOver} passes the job to the hashing thread once it has its image, and returns false if it cannot. */
+    public HashJob(long index, Predicate<HashJob> handOver) {
+        this.index = index;
+        this.handOver = handOver;
+    }
+
+    public long index() {
+        return index;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /** Valid once the state is {@code HASHED}, like the two sizes. */
+    public long hash() {
+        return hash;
+    }
+
+    /** The size of the tree that scans use. */
+    public int keys() {
+        return keys;
+    }
+
+    /** The size of the tree of expiry times. */
+    public int expiringKeys() {
+        return expiringKeys;
+    }
+
+    public void cancel() {
+        isCancelled = true;
+    }
+
+    /** The store reflects exactly the entries up to {@code reachedIndex}, which is not below the job's index. Applier's thread. */
+    void begin(StateMachine source, long reachedIndex) {
+        if (reachedIndex != index) {
+            state = State.MISSED;
+            return;
+        }
+        store = source;
+        image = source.image();
+        users = source.cluster().users().values();
+        switchIndex = source.switchIndex();
+        loads = source.loads();
+        keys = source.keys().size();
+        expiringKeys = source.deadlines().size();
+        state = State.HASHING;
+        if (!handOver.test(this)) {
+            end(State.MISSED);
+        }
+    }
+
+    /** Hashes some records, and returns whether more are left. If none are, the image is closed. */
+    public boolean hashSome() {
+        if (isCancelled || store.loads() != loads) {
+            // While a snapshot is loaded, the image would keep a second copy of all data in memory.
+            end(State.MISSED);
+        } else if (hashRecords()) {
+            for (String user : users) {
+                hash += KeyHash.of(user);
+            }
+            end(State.HASHED);
+        } else if (store.isShortOfMemory()) {
+            end(State.SHORT_OF_MEMORY);
+        }
+        return state == State.HASHING;
+    }
+
+    /** Returns true after the last record. */
+    private boolean hashRecords() {
+        int bytes = 0;
+        while (bucket != null && bytes < STEP_BYTES) {
+            if (nextInBucket < bucket.length) {
+                long place = bucket[nextInBucket++];
+                bytes += hashRecord(image.slabOf(place), image.offsetOf(place));
+            } else {
+                bucket = image.takeBucket();
+                nextInBucket = 0;
+            }
+        }
+        return bucket == null;
+    }
+
+    /** Returns the size of the record. Its key and value are hashed in place, so that a check creates little garbage. */
+    private int hashRecord(byte[] slab, int offset) {
+        int keyLength = Slabs.keyLength(slab, offset);
+        int length = keyLength + Slabs.ownValueLength(slab, offset);
+        // A key from before the format upgrade has revision 0 if it was replayed, but not if it came from a snapshot.
+        long revision = Math.max(Slabs.revision(slab, offset), switchIndex);
+        fields.clear()
+                .putInt(keyLength)
+                .putLong(KeyHash.of(slab, offset + Slabs.HEADER_BYTES, length))
+                .putLong(Slabs.deadlineMillis(slab, offset))
+                .putLong(revision);
+        hash += KeyHash.of(fields.array());
+        return Slabs.HEADER_BYTES + length;
+    }
+
+    private void end(State last) {
+        image.close();
+        image = null; // Even a closed image refers to the slabs, which a snapshot may replace.
+        state = last;
+    }
+}

@@ -1,0 +1,219 @@
+package io.tenure.replica.check;
+
+import io.tenure.cluster.CheckMessage;
+import io.tenure.cluster.PeerSender;
+import io.tenure.config.Settings;
+import io.tenure.kv.store.HashJob;
+import io.tenure.model.Response;
+import io.tenure.model.StoreReader;
+import io.tenure.protocol.proto.CheckFrame;
+import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.MemberCheck;
+import io.tenure.protocol.proto.StateHash;
+import io.tenure.raft.Raft;
+import io.tenure.raft.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * A member's part of the consistency check: it hashes when the leader asks, and records the results. While it leads, it also runs a
+ * {@link CheckCoordinator}. It only reads the core, and needs no timer because heartbeats cause turns. Confined to the Raft agent's thread.
+ */
+public final class ConsistencyCheck {
+    private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    /** A node that cannot be compared after its start, for lack of memory for example, must not keep all members hashing. */
+    private static final int START_ATTEMPTS_MAX = 3;
+
+    private record Outgoing(int to, CheckFrame frame) {}
+
+    private final int self;
+    private final long everyNanos;
+    private final Raft raft;
+    private final StoreReader store;
+    private final LongFunction<HashJob> hashAt;
+    private final CheckFindings findings;
+    private final List<Outgoing> outbox = new ArrayList<>();
+
+    private long now;
+    private long polledNanos;
+    private long checkedNanos;
+    private int startAttemptsLeft;
+    /** The term in which the two numbers count. */
+    private long term = -1;
+
+    private long jobNumber;
+    private long resultNumber;
+    /** Null until the leader of this term has asked for a hash. */
+    private HashJob job;
+
+    private int askedBy;
+    private HashJob.State reported;
+    /** Null unless this node leads. */
+    private CheckCoordinator coordinator;
+
+    public ConsistencyCheck(
+            Settings settings,
+            Raft raft,
+            StoreReader store,
+            LongFunction<HashJob> hashAt,
+            CheckFindings findings,
+            long startNanos) {
+        this.self = settings.nodeId();
+        this.everyNanos = TimeUnit.MILLISECONDS.toNanos(settings.check().everyMillis());
+        this.raft = raft;
+        this.store = store;
+        this.hashAt = hashAt;
+        this.findings = findings;
+        now = startNanos;
+        checkedNanos = startNanos;
+        polledNanos = startNanos;
+        startAttemptsLeft = START_ATTEMPTS_MAX;
+    }
+
+    /** Serves {@code kv check}. This node must be the leader. */
+    public Response serve(long ticket, CheckRequest request) {
+        followCore();
+        ClientReply reply =
+                ClientReply.newBuilder().setCheck(coordinator.serve(request)).build();
+        return new Response.Administered(ticket, term, reply.toByteArray());
+    }
+
+    /** Call it before the core gets the messages that arrived later. */
+    public void receive(long nowNanos, int from, CheckFrame frame) {
+        now = nowNanos;
+        followCore();
+        if (frame.getTerm() != term) {
+            return;
+        }
+        if (frame.hasHashAtIndex()) {
+            onHashRequest(from, frame);
+        } else if (frame.hasResult()) {
+            onResult(frame);
+        } else if (frame.hasHash() && coordinator != null) {
+            coordinator.onHash(from, frame.getNumber(), frame.getHash());
+        } else if (frame.hasWantedAtIndex() && coordinator != null && everyNanos > 0) {
+            coordinator.onWanted(from, frame.getWantedAtIndex());
+        }
+    }
+
+    /** Call it once in each turn, before the core's messages are sent and its committed entries go to the applier. */
+    public void turn(long nowNanos, PeerSender sender) {
+        now = nowNanos;
+        followCore();
+        if (job != null && job.state() != reported) {
+            report();
+        }
+        if (now - polledNanos >= Math.min(POLL_NANOS_MAX, raft.timing().electionTimeoutMaxNanos())) {
+            polledNanos = now;
+            poll();
+        }
+        if (coordinator != null) {
+            coordinator.turn();
+        }
+        for (int i = 0; i < outbox.size(); i++) { // A message to this node may add its response.
+            Outgoing next = outbox.get(i);
+            if (next.to == self) {
+                receive(now, self, next.frame);
+            } else {
+                sender.send(next.to, new CheckMessage(next.frame));
+            }
+        }
+        outbox.clear();
+    }
+
+    private void followCore() {
+        if (term != raft.currentTerm()) {
+            term = raft.currentTerm();
+            replaceJob(0, null);
+            resultNumber = 0;
+            polledNanos = now; // Clients are waiting for the first turns of a new leader.
+        }
+        if (raft.role() != Role.LEADER) {
+            coordinator = null;
+        } else if (coordinator == null || coordinator.term != term) {
+            coordinator = new CheckCoordinator(raft, this::send);
+        }
+    }
+
+    private void poll() {
+        boolean isAutomatic = everyNanos > 0 && raft.configuration().ids().size() > 1;
+        long appliedIndex = store.appliedIndex();
+        if (isAutomatic && startAttemptsLeft > 0 && raft.leader() != Raft.NO_LEADER && appliedIndex > 0) {
+            send(
+                    raft.leader(),
+                    CheckFrame.newBuilder()
+                            .setTerm(term)
+                            .setWantedAtIndex(appliedIndex)
+                            .build());
+        }
+        if (coordinator != null) {
+            coordinator.poll(isAutomatic && now - checkedNanos >= everyNanos);
+        }
+    }
+
+    private void onHashRequest(int from, CheckFrame request) {
+        if (request.getNumber() > jobNumber) {
+            askedBy = from;
+            replaceJob(request.getNumber(), hashAt.apply(request.getHashAtIndex()));
+        }
+        reported = null; // Each request gets a response, which shows the leader that this node is alive.
+    }
+
+    private void replaceJob(long number, HashJob next) {
+        if (job != null) {
+            job.cancel();
+        }
+        jobNumber = number;
+        job = next;
+    }
+
+    private void report() {
+        reported = job.state();
+        StateHash.Builder hash = StateHash.newBuilder()
+                .setVersion(HashJob.VERSION)
+                .setState(
+                        switch (reported) {
+                            case WAITING -> StateHash.State.WAITING;
+                            case HASHING -> StateHash.State.HASHING;
+                            case HASHED -> StateHash.State.HASHED;
+                            case MISSED -> StateHash.State.MISSED;
+                            case SHORT_OF_MEMORY -> StateHash.State.SHORT_OF_MEMORY;
+                        });
+        if (reported == HashJob.State.HASHED) {
+            hash.setHash(job.hash()).setKeys(job.keys()).setExpiringKeys(job.expiringKeys());
+        }
+        if (askedBy == self && coordinator != null) {
+            coordinator.onHash(self, jobNumber, hash.build()); // At once, so that the check can end in this turn.
+        } else {
+            send(
+                    askedBy,
+                    CheckFrame.newBuilder()
+                            .setTerm(term)
+                            .setNumber(jobNumber)
+                            .setHash(hash)
+                            .build());
+        }
+    }
+
+    private void onResult(CheckFrame frame) {
+        // If this process has not hashed for the check, the result may be about the data that it had before a restart.
+        if (frame.getNumber() <= resultNumber || frame.getNumber() > jobNumber) {
+            return;
+        }
+        resultNumber = frame.getNumber();
+        checkedNanos = now;
+        findings.add(now, frame.getResult());
+        if (!findings.members(MemberCheck.State.NOT_CHECKED).contains(self)) {
+            startAttemptsLeft = 0;
+        } else if (startAttemptsLeft > 0 && job.state() != HashJob.State.WAITING) {
+            startAttemptsLeft--;
+        }
+    }
+
+    private void send(int to, CheckFrame frame) {
+        outbox.add(new Outgoing(to, frame));
+    }
+}

@@ -1,0 +1,292 @@
+package io.tenure.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tenure.cluster.CheckMessage;
+import io.tenure.config.Settings;
+import io.tenure.gateway.ClientGateway;
+import io.tenure.protocol.proto.CheckFrame;
+import io.tenure.protocol.proto.CheckRequest;
+import io.tenure.protocol.proto.CheckResult;
+import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.MemberCheck;
+import io.tenure.protocol.proto.OpenSessionRequest;
+import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.SessionOpened;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.protocol.proto.UserRecord;
+import io.tenure.protocol.proto.UsersRequest;
+import io.tenure.raft.Message;
+import io.tenure.raft.PeerMessage;
+import io.tenure.replica.check.CheckFindings;
+import io.tenure.security.Caller;
+import io.tenure.security.Identity;
+import io.tenure.security.TestUsers;
+import io.tenure.storage.entry.KeyHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The consistency check on three whole replicas, in a fixed order of events. */
+final class ConsistencyCheckTest {
+    private final ClusterInMemory cluster = new ClusterInMemory();
+    private int leader;
+    private int follower;
+    private SessionOpened session;
+    private long writes;
+
+    @Test
+    void aFollowerHashesInsideABatch() {
+        start(0);
+        cluster.filter((from, to, message) -> to != follower || !(message instanceof Message.AppendEntry));
+        long index = increment();
+        CheckRequest started = ask(CheckRequest.getDefaultInstance()).getCheck().getNext();
+        increment();
+        increment();
+        assertThat(cluster.node(follower).store().appliedIndex()).isLessThan(index);
+        cluster.filter((from, to, message) -> true);
+
+        CheckResult result = finish(started);
+
+        assertThat(result.getIndex()).isEqualTo(index);
+        assertThat(ids(result, MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aFollowerThatHasPassedTheIndexIsNotChecked() {
+        start(0);
+        cluster.filter((from, to, message) -> to != follower || !(message instanceof CheckMessage));
+        CheckRequest started = ask(CheckRequest.getDefaultInstance()).getCheck().getNext();
+        increment();
+        cluster.settle();
+        cluster.filter((from, to, message) -> true);
+
+        CheckResult result = finish(started);
+
+        assertThat(ids(result, MemberCheck.State.NOT_CHECKED)).containsExactly(follower);
+        assertThat(result.getMembers(follower).getReason()).contains("missed the index");
+        assertThat(findings(leader).differences()).isZero();
+    }
+
+    @Test
+    void aSilentMemberIsNotChecked() {
+        start(0);
+        cluster.stop(follower);
+
+        CheckResult result = check();
+
+        assertThat(ids(result, MemberCheck.State.NOT_CHECKED)).containsExactly(follower);
+        assertThat(result.getMembers(follower).getReason()).contains("did not respond");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void oneAlteredValueNamesItsNodeOnAllMembers(int node) {
+        start(0);
+        alter(node);
+
+        assertThat(ids(check(), MemberCheck.State.DIFFERENT)).containsExactly(node);
+        for (int id = 0; id < 3; id++) {
+            assertThat(findings(id).differences()).isOne();
+            assertThat(findings(id).differedAtIndex() > 0).isEqualTo(id == node);
+        }
+    }
+
+    @Test
+    void aDifferenceStopsNothingAndIsRememberedAfterTheLeaderHasSpreadIt() {
+        start(0);
+        alter(leader);
+        long index = check().getIndex();
+        increment();
+
+        assertThat(ids(check(), MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+        assertThat(cluster.node(follower).store().get("k")).isEqualTo("8");
+        assertThat(findings(follower).differences()).isOne();
+        assertThat(findings(leader).differedAtIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aRestartedMemberIsCheckedOnceWhenItHasCaughtUp() {
+        start(3_600_000);
+        cluster.passMillis(10_000);
+        assertThat(findings(leader).checks()).isOne();
+        cluster.stop(follower);
+        increment();
+        cluster.filter((from, to, message) -> to != follower
+                || !(message instanceof Message.AppendEntry append)
+                || append.entries().isEmpty());
+        cluster.start(settings(follower, 3_600_000));
+        cluster.passMillis(5_000);
+        assertThat(findings(leader).checks()).isOne();
+
+        cluster.filter((from, to, message) -> true);
+        cluster.passMillis(20_000);
+
+        assertThat(findings(leader).checks()).isEqualTo(2);
+        assertThat(findings(follower).members(MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void checksRepeatAtTheInterval() {
+        start(10_000);
+        cluster.await(() -> findings(leader).checks() == 1);
+        alter(follower);
+        cluster.passMillis(9_000);
+        assertThat(findings(leader).checks()).isOne();
+
+        cluster.passMillis(2_000);
+
+        assertThat(findings(leader).members(MemberCheck.State.DIFFERENT)).containsExactly(follower);
+    }
+
+    @Test
+    void anIntervalOfZeroTurnsAutomaticChecksOff() {
+        start(0);
+        cluster.passMillis(10_000);
+
+        assertThat(findings(leader).checks()).isZero();
+    }
+
+    @Test
+    void aNewLeaderStartsTheCheckAgain() {
+        start(0);
+        cluster.filter((from, to, message) -> from != follower || !is(message, CheckFrame::hasHash));
+        CheckRequest started = ask(CheckRequest.getDefaultInstance()).getCheck().getNext();
+        cluster.stop(leader);
+        cluster.start(settings(leader, 0));
+        cluster.filter((from, to, message) -> true);
+
+        assertThat(ids(finish(started), MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aRequestNeverGetsTheResultOfACheckThatBeganBeforeIt() {
+        start(0);
+        cluster.stop(follower);
+        ask(CheckRequest.getDefaultInstance());
+        long index = increment();
+
+        assertThat(check().getIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void onlyAnAdminMayCheck() {
+        start(0);
+        UserRecord monitor = TestUsers.WRITER.toBuilder().setMonitor(true).build();
+        put(monitor);
+        put(TestUsers.ADMIN);
+        ClientRequest.Builder check = ClientRequest.newBuilder().setCheck(CheckRequest.getDefaultInstance());
+
+        assertThat(askAs(TestUsers.identityOf(monitor), check).getOutcome()).isEqualTo(Outcome.DENIED);
+        assertThat(askAs(TestUsers.identityOf(TestUsers.ADMIN), check).getOutcome())
+                .isEqualTo(Outcome.DONE);
+        assertThat(ids(check(), MemberCheck.State.EQUAL)).containsExactly(0, 1, 2);
+    }
+
+    private void start(int everyMillis) {
+        for (int id = 0; id < 3; id++) {
+            cluster.start(settings(id, everyMillis));
+        }
+        cluster.shakeHands();
+        leader = cluster.leader();
+        follower = (leader + 1) % 3;
+        session = cluster.ask(ClientRequest.newBuilder().setOpenSession(OpenSessionRequest.getDefaultInstance()))
+                .getSession();
+        increment();
+        cluster.settle();
+    }
+
+    private static Settings settings(int id, int everyMillis) {
+        return Settings.parse("node.yaml", """
+                nodeId: %d
+                clusterId: test
+                check: {everyMillis: %d}
+                members:
+                  - {id: 0, peer: "127.0.0.1:1", client: "127.0.0.1:2"}
+                  - {id: 1, peer: "127.0.0.1:3", client: "127.0.0.1:4"}
+                  - {id: 2, peer: "127.0.0.1:5", client: "127.0.0.1:6"}
+                """.formatted(id, everyMillis));
+    }
+
+    /** Returns the index of the write. */
+    private long increment() {
+        ClientRequest.Builder request = ClientRequest.newBuilder()
+                .setTransaction(TransactionRequest.newBuilder()
+                        .setSession(session.getSession())
+                        .setBirthIndex(session.getBirthIndex())
+                        .setNumber(++writes)
+                        .addSteps(KeyStep.newBuilder()
+                                .setKind(StepKind.ADD)
+                                .setKey(ByteString.copyFromUtf8("k"))
+                                .setAmount(1)));
+        ClientReply reply = cluster.ask(request);
+        while (reply.getOutcome() == Outcome.BUSY) {
+            reply = cluster.ask(request);
+        }
+        assertThat(reply.getOutcome()).as(reply.getReason()).isEqualTo(Outcome.DONE);
+        return reply.getIndex();
+    }
+
+    private void put(UserRecord user) {
+        UsersRequest.Builder request = UsersRequest.newBuilder()
+                .setName(user.getName())
+                .setPut(user)
+                .setBasedOn(cluster.node(leader).access().users().version());
+        cluster.await(() -> askAs(Identity.ROOT, ClientRequest.newBuilder().setUsers(request))
+                        .getUsers()
+                        .getUsersCount()
+                == 1);
+    }
+
+    /** Sets the value to 7 on one node. The key was written last, so it keeps its revision. */
+    private void alter(int node) {
+        cluster.node(node).store().set(KeyHash.of("k"), new byte[] {'k', '7'}, 0, 1, 1, 2, 0);
+    }
+
+    private CheckResult check() {
+        return finish(CheckRequest.getDefaultInstance());
+    }
+
+    private CheckResult finish(CheckRequest request) {
+        ClientReply reply = ask(request);
+        cluster.passMillis(50);
+        return reply.getCheck().hasResult()
+                ? reply.getCheck().getResult()
+                : finish(reply.getCheck().getNext());
+    }
+
+    private ClientReply ask(CheckRequest request) {
+        return cluster.ask(ClientRequest.newBuilder().setCheck(request));
+    }
+
+    private ClientReply askAs(Identity identity, ClientRequest.Builder request) {
+        List<ClientReply> replies = new ArrayList<>();
+        ClientGateway gateway = cluster.node(leader).gateway();
+        gateway.onRequest(
+                gateway.connect(new Caller(Caller.Port.CLIENT, "test", identity), replies::add), request.build());
+        cluster.await(() -> !replies.isEmpty());
+        return replies.get(0);
+    }
+
+    private CheckFindings findings(int node) {
+        return cluster.node(node).checkFindings();
+    }
+
+    private static boolean is(PeerMessage message, Predicate<CheckFrame> kind) {
+        return message instanceof CheckMessage check && kind.test(check.frame());
+    }
+
+    private static List<Integer> ids(CheckResult result, MemberCheck.State state) {
+        return result.getMembersList().stream()
+                .filter(member -> member.getState() == state)
+                .map(MemberCheck::getNodeId)
+                .toList();
+    }
+}
