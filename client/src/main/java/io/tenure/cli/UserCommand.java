@@ -293,9 +293,12 @@ final class UserCommand extends Subcommand {
     static final class Remove extends Change {
         @Override
         public Integer call() {
-            return kv().client().users().remove(name)
-                    ? printRemoved("user " + name)
-                    : nothingToRemove("there is no user " + name);
+            if (!kv().client().users().remove(name)) {
+                return nothingToRemove("there is no user " + name);
+            }
+            kv().err()
+                    .println("kv: any certificate of " + name + " works again if you add another user with that name");
+            return printRemoved("user " + name);
         }
     }
 

@@ -30,6 +30,15 @@ public final class Access {
         return users.get();
     }
 
+    /**
+     * Names the owner of scripts, cursors and connections. It is the same for all tokens and certificates of a user. It includes the
+     * user's number, so a later user with the same name inherits nothing.
+     */
+    public String ownerOf(Identity identity) {
+        User user = identity.kind() == Identity.Kind.USER ? users.get().of(identity) : null;
+        return user == null ? identity.toString() : identity + "#" + user.number();
+    }
+
     public Audit audit() {
         return audit;
     }

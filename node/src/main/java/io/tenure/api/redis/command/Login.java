@@ -26,14 +26,12 @@ public final class Login {
     private Runnable close = () -> {};
     private Access.Registration revocation = () -> {};
     private Caller caller;
-    private String owner;
     private boolean hasBegun;
 
     Login(Session session, String remoteAddress) {
         this.session = session;
         access = session.port().node().access();
         caller = new Caller(Caller.Port.REDIS, remoteAddress, Identity.UNSECURED);
-        owner = caller.identity().toString();
     }
 
     /** Connects this to its socket. {@code close} closes the connection when its token or user is removed. */
@@ -47,7 +45,6 @@ public final class Login {
     /** For the session of a script, which has no connection that a revocation could close. */
     void actFor(Caller client) {
         caller = client;
-        owner = client.identity().toString();
     }
 
     /** Whether commands may run. Otherwise {@link #begin} is due. */
@@ -130,7 +127,6 @@ public final class Login {
     /** A connection that gives up its identity has escaped the limits for strangers, so it still ends with the token that it used. */
     private void become(Identity identity) {
         caller = caller.as(identity);
-        owner = identity.toString();
         if (!identity.isAnonymous()) {
             revocation.cancel();
             revocation = access.onRevoked(identity, close);
@@ -145,9 +141,9 @@ public final class Login {
         return caller;
     }
 
-    /** Names the owner of cursors, scripts and connections. It is the same for all tokens and certificates of a user. */
+    /** See {@link Access#ownerOf}. */
     String owner() {
-        return owner;
+        return access.ownerOf(caller.identity());
     }
 
     /** The user for CLIENT INFO. */
@@ -156,7 +152,7 @@ public final class Login {
         if (identity.kind() == Identity.Kind.USER) {
             return identity.user();
         }
-        return identity.usesTls() ? owner : DEFAULT_USER;
+        return identity.usesTls() ? identity.toString() : DEFAULT_USER;
     }
 
     /** Whether something optional is allowed. Unlike {@link #refusal}, it records nothing. */

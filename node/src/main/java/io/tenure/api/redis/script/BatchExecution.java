@@ -47,7 +47,7 @@ final class BatchExecution {
         if (hasFailed || submissions.size() < 2) {
             return List.of();
         }
-        String owner = submissions.get(0).caller.identity().toString();
+        String owner = submissions.get(0).owner;
         List<Predicted> batch = new ArrayList<>();
         bytes = 0;
         transaction.begin();

@@ -34,6 +34,7 @@ final class Round {
     boolean accepts(Submission next) {
         return blockedKeys > 0
                 && next.caller.identity().equals(caller().identity())
+                && next.owner.equals(submissions.get(0).owner)
                 && !next.runsAlone
                 && !submissions.get(0).runsAlone
                 && submissions.size() < SUBMISSIONS_MAX

@@ -176,7 +176,7 @@ final class RoundExecution {
         ByteString value = null;
         ScriptAbortedException abort = null;
         try {
-            value = engine.run(submission.caller.identity().toString(), script, calls);
+            value = engine.run(submission.owner, script, calls);
         } catch (ScriptAbortedException e) {
             abort = e;
         }

@@ -110,7 +110,8 @@ public final class ScriptRunner {
         long bytes = ScriptMemory.bytesOf(request);
         memory.hold(bytes);
         long deadlineNanos = clock.nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(request));
-        return new Submission(caller, request, commands, deadlineNanos, onReply, () -> memory.release(bytes));
+        String owner = node.access().ownerOf(caller.identity());
+        return new Submission(caller, owner, request, commands, deadlineNanos, onReply, () -> memory.release(bytes));
     }
 
     private long timeoutMillis(ScriptRequest request) {

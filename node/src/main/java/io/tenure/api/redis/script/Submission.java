@@ -25,6 +25,10 @@ final class Submission {
             "the script ran out of time while it read its keys, and had no effect. Each key that is not in KEYS costs a round trip");
 
     final Caller caller;
+
+    /** Scripts of different owners share no Lua state. */
+    final String owner;
+
     final ScriptRequest request;
     final ScriptCommands.Factory commands;
 
@@ -59,12 +63,14 @@ final class Submission {
     /** {@code onRelease} is called once nothing holds the submission any more. */
     Submission(
             Caller caller,
+            String owner,
             ScriptRequest request,
             ScriptCommands.Factory commands,
             long deadlineNanos,
             Consumer<ScriptReply> onReply,
             Runnable onRelease) {
         this.caller = caller;
+        this.owner = owner;
         this.request = request;
         this.commands = commands;
         this.deadlineNanos = deadlineNanos;
