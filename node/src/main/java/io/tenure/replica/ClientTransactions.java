@@ -159,7 +159,7 @@ final class ClientTransactions {
         if (waitingBytes > WAITING_BYTES_MAX || !pendingState().catchUp()) {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else if (store.switchIndex() == 0) {
-            switchFormat(ticket);
+            switchFormat(ticket, request);
         } else {
             return evaluate(
                     ticket,
@@ -204,7 +204,7 @@ final class ClientTransactions {
     }
 
     /** The lease shows that a majority is connected. */
-    private void switchFormat(long ticket) {
+    private void switchFormat(long ticket, TransactionRequest request) {
         String objection = pendingState.hasSwitch() ? null : rules.objectionToSwitch();
         if (objection != null) {
             answers.accept(new Response.Invalid(ticket, objection));
@@ -212,7 +212,14 @@ final class ClientTransactions {
             answers.accept(refusal(ticket, Outcome.BUSY));
         } else {
             switchTickets.add(ticket);
+            long lastIndex = raft.log().lastIndex();
             step.accept(new Input.Propose(ticket, LineEncoder.formatUpgrade(Format.SECOND, raft.currentTerm())));
+            if (raft.log().lastIndex() > lastIndex) {
+                String detail = request.getStepsCount() == 0
+                        ? ""
+                        : " (its first step is " + request.getSteps(0).getKind() + ")";
+                FormatUpgrade.logCause(Format.SECOND, "a request other than a plain SET of text" + detail);
+            }
         }
     }
 
@@ -254,7 +261,7 @@ final class ClientTransactions {
                                 + Format.SECOND_CHANGES_MAX + " keys at once");
             }
             if (upgrade.obstacle() == null) {
-                upgrade.begin(step);
+                upgrade.begin(step, "an atomic write of " + changes + " keys");
             }
         }
         return refusal(ticket, Outcome.BUSY);

@@ -103,6 +103,19 @@ public final class NodeSecurity implements AutoCloseable {
                 .orElse(Map.of());
     }
 
+    /** Returns the warning for a cluster that has users, or empty if a node with these settings enforces their rights. */
+    public static Optional<String> warningAboutUsers(Settings settings) {
+        String danger = "the cluster has users, but their rights are not enforced: anyone who can reach this node can"
+                + " read, write and delete every key. ";
+        if (settings.security().isEmpty()) {
+            return Optional.of(
+                    danger + "To enforce them, add certificates with the security setting (docs/security.md)");
+        }
+        return settings.security()
+                .filter(security -> security.stage().acceptsPlaintext())
+                .map(security -> danger + "To enforce them, set security.stage: require");
+    }
+
     /** With {@code security}, only its owner may enter the node's data directory, whether it exists or the returned disk creates it. */
     public static Disk withPrivateDirectory(Disk disk, Settings settings) {
         return settings.security().isEmpty() ? disk : new PrivateDirectoryDisk(disk, settings.nodeFolder());

@@ -63,6 +63,7 @@ final class ReplicaHost implements AutoCloseable {
     private List<Replica.Part> unstarted = List.of();
 
     private Replica replica;
+    private StateNotices notices;
     private NettyStageRunner forwarding;
     private volatile Open open;
     private volatile boolean isRepairing;
@@ -94,6 +95,7 @@ final class ReplicaHost implements AutoCloseable {
     void open() {
         replica = new Replica(settings, dependencies());
         unstarted = List.of(replica.snapshotStage(), replica.scrubStage(), replica.dumpStage(), replica.logStage());
+        notices = new StateNotices(settings, replica.store(), replica.access());
         Wakeup forwarderWakeup = new Wakeup();
         Forwarder forwarder = settings.hasRedisOrHttp()
                 ? new Forwarder(
@@ -121,11 +123,12 @@ final class ReplicaHost implements AutoCloseable {
         logStart(replica.identity(), replica.store());
     }
 
-    /** Samples on the network thread once a second, until the replica is closed. */
+    /** Samples the traffic and checks for notices on the network thread once a second, until the replica is closed. */
     @SuppressWarnings("FutureReturnValueIgnored") // The task throws nothing.
     private void sampleTrafficIn(long delayNanos) {
         ScheduledExecutorService loop = network.loop();
         if (open != null) {
+            notices.check();
             loop.schedule(() -> sampleTrafficIn(replica.sampleTraffic()), delayNanos, TimeUnit.NANOSECONDS);
         }
     }

@@ -12,9 +12,13 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The upgrade to format 3, which changes of members or users and large transactions need. Confined to the Raft agent's thread. */
 public final class FormatUpgrade {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FormatUpgrade.class);
+
     private final int self;
     private final Raft raft;
     private final StateMachine store;
@@ -66,6 +70,20 @@ public final class FormatUpgrade {
 
     private boolean isSilent(int member) {
         return member != self && raft.healthOf(member).promiseLeftNanos() == MemberHealth.NONE;
+    }
+
+    /** Logs why this leader has appended a {@code FORMAT} entry. {@code cause} is a noun phrase, and must not quote a client. */
+    public static void logCause(int format, String cause) {
+        LOGGER.info("upgrading the storage format to {} for {}", format, cause);
+    }
+
+    /** Like {@link #begin(Consumer)}, and logs the cause if the upgrade was appended. */
+    public void begin(Consumer<Input> step, String cause) {
+        long termBefore = upgradeTerm;
+        begin(step);
+        if (upgradeTerm != termBefore) {
+            logCause(Format.THIRD, cause);
+        }
     }
 
     /** Appends the entries of the upgrade, once in each term. */

@@ -92,7 +92,7 @@ public final class MemberRequests {
         try {
             Configuration next = ChangePlan.withHolders(current, holdersInSettings);
             if (raft.obstacleTo(next) == null) {
-                append(current, next, step);
+                append(current, next, step, "the read leases in the settings");
             }
         } catch (ChangePlan.RefusedException e) {
             LOGGER.warn("the read leases in the settings cannot be switched on: {}", e.getMessage());
@@ -100,9 +100,9 @@ public final class MemberRequests {
         }
     }
 
-    private void append(Configuration current, Configuration next, Consumer<Input> step) {
+    private void append(Configuration current, Configuration next, Consumer<Input> step, String cause) {
         if (upgrade.isNeeded()) {
-            upgrade.begin(step);
+            upgrade.begin(step, cause);
         } else {
             step.accept(new Input.Reconfigure(
                     current.isFounding() ? next.withClusterUid(random.nextLong(1, Long.MAX_VALUE)) : next));
@@ -136,7 +136,7 @@ public final class MemberRequests {
             return Optional.of(describe(obstacle));
         }
         if (request.getBasedOn() == current.position().index()) {
-            append(current, next, step);
+            append(current, next, step, "a change of members");
         }
         return Optional.of(
                 needsUpgrade

@@ -103,7 +103,7 @@ public final class UserRequests {
                     "users need storage format " + Format.THIRD + ", which the nodes " + behind
                             + " did not allow when last connected. Upgrade them to this release and start them without formatMax");
         }
-        upgrade.begin(step);
+        upgrade.begin(step, "the first user");
         return waiting(ticket, "the storage format is being upgraded to " + Format.THIRD);
     }
 
