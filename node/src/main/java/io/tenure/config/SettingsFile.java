@@ -2,6 +2,7 @@ package io.tenure.config;
 
 import io.tenure.command.FileNames;
 import io.tenure.command.InputFile;
+import io.tenure.protocol.FileKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -13,6 +14,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads and decodes the text of a settings file. */
 final class SettingsFile {
@@ -24,9 +28,16 @@ final class SettingsFile {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
+    /** Several commands parse their settings twice, but a pipe can be read only once. */
+    private static final Map<String, String> PIPED = new ConcurrentHashMap<>();
+
     private SettingsFile() {}
 
     static String text(String file) {
+        return InputFile.isPipe(FileNames.path(file)) ? PIPED.computeIfAbsent(file, SettingsFile::read) : read(file);
+    }
+
+    private static String read(String file) {
         Path path = FileNames.path(file);
         try {
             if (Files.isDirectory(path)) {
@@ -37,12 +48,18 @@ final class SettingsFile {
                 throw new SettingsException(file + ": has " + size + " bytes; allowed: a settings file of up to "
                         + SettingsSection.inBytes(FILE_BYTES_MAX));
             }
-            return decode(InputFile.read(path, FILE_BYTES_MAX));
+            byte[] bytes = InputFile.read(path, FILE_BYTES_MAX);
+            Optional<String> otherKind = FileKind.explain(bytes);
+            if (otherKind.isPresent()) {
+                throw new SettingsException(file + ": " + otherKind.get() + "; allowed: a settings file");
+            }
+            return decode(bytes);
         } catch (InputFile.TooLargeException e) {
             throw new SettingsException(file + ": is too large; allowed: a settings file of up to "
                     + SettingsSection.inBytes(FILE_BYTES_MAX));
         } catch (NoSuchFileException e) {
-            throw new SettingsException(file + ": no such file; allowed: a settings file");
+            throw new SettingsException(file + ": no such file; allowed: a settings file"
+                    + (file.equals("-") ? ", or /dev/stdin for standard input" : ""));
         } catch (AccessDeniedException e) {
             throw new SettingsException(file + ": may not be read by this user; allowed: a settings file");
         } catch (IOException e) {

@@ -7,6 +7,11 @@ import java.nio.file.Path;
 
 /** Reads a file that a user names, with a size limit that also applies to pipes and devices, whose size is not known in advance. */
 public final class InputFile {
+    /** S_IFMT and S_IFIFO of stat(2). */
+    private static final int TYPE_MASK = 0xF000;
+
+    private static final int TYPE_PIPE = 0x1000;
+
     private InputFile() {}
 
     /**
@@ -22,6 +27,16 @@ public final class InputFile {
                 throw new TooLargeException(file, bytesMax);
             }
             return bytes;
+        }
+    }
+
+    /** Returns whether the file is a pipe, such as a shell's {@code <(command)}, which can be read only once. */
+    public static boolean isPipe(Path file) {
+        try {
+            return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                    && ((int) Files.getAttribute(file, "unix:mode") & TYPE_MASK) == TYPE_PIPE;
+        } catch (IOException e) {
+            return false; // The caller learns the cause when it opens the file.
         }
     }
 

@@ -38,7 +38,8 @@ public record BackupHeader(String clusterId, Instant time) {
     public static BackupHeader parse(byte[] start) {
         String text = new String(start, StandardCharsets.ISO_8859_1);
         if (!text.startsWith(MAGIC)) {
-            throw new IllegalArgumentException(whatItIs(text) + ". A backup is a file that \"kv backup\" has written");
+            String kind = FileKind.explain(start).map(known -> "it " + known).orElseGet(() -> whatItIs(text));
+            throw new IllegalArgumentException(kind + ". A backup is a file that \"kv backup\" has written");
         }
         String line = text.substring(0, text.indexOf('\n') + 1);
         if (line.endsWith("\r\n")) {
@@ -65,13 +66,10 @@ public record BackupHeader(String clusterId, Instant time) {
         if (start.isEmpty()) {
             return "it is empty";
         }
-        if (start.startsWith("\u001f\u008b")) {
-            return "it is compressed with gzip, so decompress it first";
+        if (start.replace("\0", "").matches("(?s)[\\x80-\\xff]{0,3}" + MAGIC + ".*")) {
+            return "an editor or PowerShell has changed its encoding. Use an unchanged copy";
         }
-        if (start.startsWith("tenure-snapshot ")) {
-            return "it is a node's snapshot, which \"tenure recover\" reads with the rest of its data directory";
-        }
-        if (start.startsWith("{")) {
+        if (start.startsWith("{") || start.startsWith("[")) {
             return "it looks like an export, which \"kv import\" reads";
         }
         return "it does not begin with \"" + MAGIC.strip() + '"';
