@@ -4,7 +4,10 @@ import io.tenure.cli.migration.Exporter;
 import io.tenure.cli.migration.Importer;
 import io.tenure.cli.migration.InvalidInputException;
 import io.tenure.cli.migration.JsonSource;
+import io.tenure.cli.migration.Overwrites;
+import io.tenure.cli.migration.PrefixedSource;
 import io.tenure.cli.migration.Progress;
+import io.tenure.cli.migration.RedisPrefixes;
 import io.tenure.cli.migration.RedisSource;
 import io.tenure.cli.migration.RedisUrl;
 import io.tenure.cli.migration.SizeLimits;
@@ -26,6 +29,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,14 +106,16 @@ final class MigrationCommands {
     @Command(
             name = "import",
             description = {
-                "Write the keys of an export, of etcd or of Redis.",
-                "FILE has the output of 'kv export' or of 'etcdctl get --prefix -w json'. A regular file is checked"
-                        + " before anything is written. Existing keys are overwritten, and other keys remain. An import"
-                        + " is not atomic, but it is safe to repeat."
+                "Write the keys of an export, or those of etcd, Consul or Redis.",
+                "FILE has the output of 'kv export', 'etcdctl get --prefix -w json' or 'consul kv export'. A regular"
+                        + " file is checked before anything is written. Existing keys are overwritten, and other keys"
+                        + " remain. An import is not atomic, but it is safe to repeat."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {
+                "  kv import all.jsonl --dry-run",
                 "  kv import all.jsonl",
+                "  consul kv export | kv import --prefix consul/ -",
                 "  etcdctl get --prefix '' -w json | kv import -",
                 "  kv import --from-redis redis://cache:6379/0"
             })
@@ -136,6 +142,18 @@ final class MigrationCommands {
                         "Accept output of etcdctl that has no values, although it looks like that of --keys-only.")
         private boolean allowsEmptyValues;
 
+        @Option(
+                names = "--prefix",
+                paramLabel = "PREFIX",
+                description = "Put this text before each key. With --from-redis, the default is the database's prefix"
+                        + " in the setting redis.databases of the nodes.")
+        private String prefix;
+
+        @Option(
+                names = "--dry-run",
+                description = "Read the source and count the keys that would be overwritten, but write nothing.")
+        private boolean isDryRun;
+
         /** Null until the cluster has responded. */
         private Importer importer;
         /** Null until the copying begins. */
@@ -147,11 +165,13 @@ final class MigrationCommands {
             RedisUrl redis = redisUrl == null ? null : RedisUrl.parse(redisUrl);
             long startNanos = System.nanoTime();
             InterruptNotice notice = new InterruptNotice(
-                    kv.err(), "some keys may have been imported, and it is safe to run the import again");
+                    kv.err(),
+                    isDryRun
+                            ? "nothing was imported"
+                            : "some keys may have been imported, and it is safe to run the import again");
             try (notice;
                     SeekableByteChannel channel = file == null || isStandardInput() ? null : ValueFile.open(file)) {
-                Duration redisTimeout = kv.client().options().timeout();
-                int code = run(redis == null ? null : new RedisSource(redis, redisTimeout), channel);
+                int code = run(redis, channel);
                 kv.recordWrite(mayHaveWritten());
                 if (code == Kv.DONE) {
                     printSummary((System.nanoTime() - startNanos) / 1_000_000);
@@ -180,15 +200,18 @@ final class MigrationCommands {
             return ValueFile.STANDARD_INPUT.equals(file);
         }
 
-        private int run(RedisSource redis, SeekableByteChannel channel) {
+        private int run(RedisUrl redis, SeekableByteChannel channel) {
             try (Progress progress = Progress.onStandardError(kv.err())) {
                 ClientOptions withUsualTimeout = kv.client().options();
                 Credentials credentials = kv.client().credentials();
-                importer = new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout, credentials));
+                // A member that is down must not be waited for with the longer timeout.
+                RedisPrefixes prefixes = redis == null ? null : RedisPrefixes.of(kv.client());
+                importer =
+                        new Importer(kv.clientForLongCommand(), SizeLimits.of(withUsualTimeout, credentials), isDryRun);
                 if (redis != null) {
-                    copyRedis(redis, progress);
+                    copyRedis(redis, withUsualTimeout.timeout(), prefixes, progress);
                 } else {
-                    source = new JsonSource(channel == null ? kv.in() : checked(channel, progress), allowsEmptyValues);
+                    source = channel == null ? json(kv.in(), true) : checked(channel, progress);
                     importer.copy(source, progress);
                 }
                 return Kv.DONE;
@@ -210,23 +233,37 @@ final class MigrationCommands {
             }
         }
 
-        private void copyRedis(RedisSource redis, Progress progress) throws IOException {
-            try (redis) {
+        private void copyRedis(RedisUrl url, Duration timeout, RedisPrefixes prefixes, Progress progress)
+                throws IOException {
+            try (RedisSource redis = new RedisSource(url, timeout)) {
                 redis.open(kv.variable(RedisUrl.PASSWORD_VARIABLE), isSingleNode);
-                source = redis;
-                importer.copy(redis, progress);
+                String chosen = prefixes.choose(url.database(), prefix, this::note);
+                redis.otherDatabases()
+                        .forEach((number, count) -> note("database " + number + " of Redis has " + keys(count)
+                                + "; to import that database too, " + prefixes.adviceFor(number, chosen)));
+                source = new PrefixedSource(redis, chosen, false);
+                importer.copy(source, progress);
             }
         }
 
         /** Checks a regular file and rewinds it. A pipe can be read only once. */
-        private InputStream checked(SeekableByteChannel channel, Progress progress) throws IOException {
+        private Source checked(SeekableByteChannel channel, Progress progress) throws IOException {
             InputStream in = Channels.newInputStream(channel);
-            if (Files.isRegularFile(FileNames.path(file))) {
+            boolean isPipe = !Files.isRegularFile(FileNames.path(file));
+            if (!isPipe) {
                 long start = channel.position();
-                importer.check(new JsonSource(in, allowsEmptyValues), progress);
+                importer.check(json(in, false), progress);
                 channel.position(start);
             }
-            return in;
+            return json(in, isPipe);
+        }
+
+        private Source json(InputStream in, boolean isPipe) throws IOException {
+            return new PrefixedSource(new JsonSource(in, allowsEmptyValues), prefix == null ? "" : prefix, isPipe);
+        }
+
+        private void note(String text) {
+            kv.err().println("kv: " + text);
         }
 
         private boolean mayHaveWritten() {
@@ -242,6 +279,7 @@ final class MigrationCommands {
             kv.err()
                     .println("kv: the import is incomplete, after at least " + keys(importer.imported())
                             + "; it is safe to run it again");
+            describeOverwrites("it may have overwritten").ifPresent(this::note);
             return isInvalid ? Kv.REFUSED : Kv.UNKNOWN;
         }
 
@@ -250,11 +288,11 @@ final class MigrationCommands {
             if (importer.imported() == 0 && skipped.isEmpty()) {
                 kv.err().println("kv: nothing was imported, because the source has no keys");
             }
-            if (source instanceof RedisSource redis) {
-                redis.otherDatabases()
-                        .forEach((number, count) -> kv.err()
-                                .println("kv: database " + number + " of Redis has " + keys(count)
-                                        + "; to import that database too, end the URL with /" + number));
+            source.warning().ifPresent(warning -> note("warning: " + warning));
+            Overwrites overwrites = importer.overwrites();
+            if (overwrites.unchecked() > 0) {
+                note("warning: the count of overwritten keys leaves out " + keys(overwrites.unchecked())
+                        + " that could not be read; check your rights and 'kv health'");
             }
             if (kv.format() == Kv.Format.JSON) {
                 Answers.printJson(kv.out(), json -> {
@@ -265,15 +303,39 @@ final class MigrationCommands {
                     }
                     json.writeEndObject();
                     json.writeNumberField("elapsedMillis", elapsedMillis);
+                    json.writeNumberField("overwritten", overwrites.existing());
+                    json.writeNumberField("different", overwrites.different());
+                    json.writeNumberField("unchecked", overwrites.unchecked());
+                    json.writeBooleanField("dryRun", isDryRun);
                 });
                 return;
             }
-            kv.out().printf(Locale.ROOT, "imported %s in %.1f s%n", keys(importer.imported()), elapsedMillis / 1e3);
+            if (isDryRun) {
+                kv.out().println("would import " + keys(importer.imported()) + "; nothing was written");
+            } else {
+                kv.out().printf(Locale.ROOT, "imported %s in %.1f s%n", keys(importer.imported()), elapsedMillis / 1e3);
+            }
+            describeOverwrites(isDryRun ? "would overwrite" : "overwrote").ifPresent(kv.out()::println);
             for (Skipped.Reason reason : skipped) {
                 kv.out()
                         .println("skipped " + keys(reason.keys()) + " " + reason.explanation()
                                 + (reason.keys() == 1 ? ": " : ", such as ") + reason.example());
             }
+        }
+
+        private Optional<String> describeOverwrites(String verb) {
+            Overwrites overwrites = importer.overwrites();
+            if (overwrites.existing() == 0) {
+                return Optional.empty();
+            }
+            return Optional.of(String.format(
+                    Locale.ROOT,
+                    "%s %,d existing %s; %,d had a different value%s",
+                    verb,
+                    overwrites.existing(),
+                    overwrites.existing() == 1 ? "key" : "keys",
+                    overwrites.different(),
+                    overwrites.example().map(key -> ", such as " + key).orElse("")));
         }
 
         private static String keys(long count) {

@@ -129,13 +129,16 @@ final class WriteCommands {
                 "The keys are deleted in batches, not atomically."
             },
             footerHeading = Subcommand.EXAMPLES,
-            footer = "  kv delete-prefix session/")
+            footer = {"  kv delete-prefix session/ --dry-run", "  kv delete-prefix session/"})
     static final class DeletePrefix extends Subcommand {
         @Parameters(paramLabel = "PREFIX", description = "A literal prefix, without wildcards.")
         private String prefix;
 
         @Option(names = "--all", description = "Allow the empty prefix, which deletes every key.")
         private boolean allowsAll;
+
+        @Option(names = "--dry-run", description = "Print how many keys would be deleted, and delete nothing.")
+        private boolean isDryRun;
 
         @Mixin
         private Spelling spelling;
@@ -145,8 +148,15 @@ final class WriteCommands {
             if (prefix.isEmpty() && !allowsAll) {
                 throw new IOException("the prefix is empty; to delete every key, add --all");
             }
+            KeyRange keys = KeyRange.prefix(spelling.bytes(prefix));
+            if (isDryRun) {
+                Answers.printNumber(
+                        kv.out(), kv.format(), "wouldDelete", kv.client().count(keys));
+                kv.err().println("kv: nothing was deleted, because this is a dry run");
+                return Kv.DONE;
+            }
             try {
-                long deleted = kv.client().deleteAll(KeyRange.prefix(spelling.bytes(prefix)));
+                long deleted = kv.client().deleteAll(keys);
                 kv.recordWrite(deleted > 0);
                 Answers.printNumber(kv.out(), kv.format(), "deleted", deleted);
                 return Kv.DONE;

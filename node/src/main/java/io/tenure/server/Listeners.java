@@ -20,6 +20,7 @@ import io.tenure.cluster.RedisAddresses;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsRedis;
 import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.raft.Input;
 import io.tenure.replica.Replica;
 import io.tenure.server.lua.LuaEngine;
@@ -134,6 +135,12 @@ final class Listeners {
         }
         openPeerPort();
         ClientServer server = new ClientServer(network, replica.identity(), replica.gateway(), limits);
+        server.announce(databases.all().stream()
+                .map(database -> RedisDatabase.newBuilder()
+                        .setNumber(database.number())
+                        .setPrefixBytes(database.prefix())
+                        .build())
+                .toList());
         openRequired(settings, settings.clientBind(), "client port", server::open);
         clients = server;
     }

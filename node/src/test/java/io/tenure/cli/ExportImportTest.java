@@ -46,7 +46,12 @@ final class ExportImportTest {
     private TenureClient client;
 
     private ClusterWithPorts start(int nodes, String settings) throws IOException {
-        ClusterWithPorts cluster = new ClusterWithPorts(Files.createTempDirectory(directory, "data"), nodes, settings);
+        return start(nodes, settings, "");
+    }
+
+    private ClusterWithPorts start(int nodes, String settings, String redis) throws IOException {
+        ClusterWithPorts cluster =
+                new ClusterWithPorts(Files.createTempDirectory(directory, "data"), nodes, settings, redis);
         clusters.add(cluster);
         client = cluster.client();
         return cluster;
@@ -116,10 +121,14 @@ final class ExportImportTest {
                 + binary;
         client.setExpiring("a", "old", Duration.ofHours(1));
         assertThat(kv("import", file(text))).isZero();
-        assertThat(printed()).matches("imported 2,504 keys in \\d+\\.\\d s\n");
+        assertThat(printed())
+                .matches(
+                        "imported 2,504 keys in \\d+\\.\\d s\noverwrote 1 existing key; 1 had a different value, such as 'a'\n");
         in = stream(text);
         assertThat(kv("import", "-", "-o", "json")).isZero();
-        assertThat(printed()).matches("\\{\"imported\":2504,\"skipped\":\\{},\"elapsedMillis\":\\d+}\n");
+        assertThat(printed())
+                .matches("\\{\"imported\":2504,\"skipped\":\\{},\"elapsedMillis\":\\d+,"
+                        + "\"overwritten\":2504,\"different\":0,\"unchecked\":0,\"dryRun\":false}\n");
 
         assertThat(kv("export")).isZero();
         assertThat(withoutTtlValues(printed())).isEqualTo(withoutTtlValues(text));
@@ -322,5 +331,55 @@ final class ExportImportTest {
                 .contains("skipped 1 key with an etcd lease")
                 .endsWith(line("a", "1") + "1\n");
         assertThat(err.toString()).contains("'import -' is not available in the shell");
+    }
+
+    @Test
+    void redisDatabasesGetThePrefixesOfTheTargetCluster() throws IOException {
+        String url = "redis://127.0.0.1:"
+                + start(1, "", "databases: {0: a/, 1: b/, 2: c/}").redisPort(0);
+        List.of("a", "b", "c").forEach(database -> client.set(database + "/k", database));
+
+        start(1, "", "databases: {0: app/, 1: cache/}");
+        assertThat(kv("import", "--from-redis", url)).isZero();
+        assertThat(kv("import", "--from-redis", url + "/1")).isZero();
+        assertThat(err.toString()).contains("the prefix 'cache/'").doesNotContain("warning");
+        assertThat(kv("import", "--from-redis", url + "/2", "--dry-run")).isZero();
+        assertThat(err.toString()).contains("warning: redis.databases has no prefix for database 2");
+        assertThat(kv("import", "--from-redis", url + "/1", "--prefix", "old/")).isZero();
+        assertThat(err.toString()).contains("warning: Redis clients of database 1 will not see");
+        assertThat(kv("export")).isZero();
+        assertThat(printed()).isEqualTo(line("app/k", "a") + line("cache/k", "b") + line("old/k", "b"));
+    }
+
+    @Test
+    void aDryRunCountsKeysAndWritesNothing() throws IOException {
+        ClusterWithPorts cluster = start(1, "");
+        // Together, these values exceed the limit for one response.
+        IntStream.range(0, 9).forEach(i -> client.set("p/k10000" + i, "x".repeat(1 << 20)));
+        client.set("p/k101100", "v");
+        int entries = cluster.log(0).size();
+
+        assertThat(kv("import", file(lines(1200, "v")), "--prefix", "p/", "--dry-run"))
+                .isZero();
+        assertThat(printed())
+                .contains(
+                        "would import 1,200 keys",
+                        "would overwrite 10 existing keys; 9 had a different value, such as 'p/k100000'");
+        assertThat(kv("delete-prefix", "p/k100", "--dry-run")).isZero();
+        assertThat(printed()).isEqualTo("9\n");
+        assertThat(kv("import", file(line("a", "1") + line("ab", "1")), "--prefix", "p".repeat(4095)))
+                .isEqualTo(1);
+        assertThat(err.toString()).contains("line 2", "4097 bytes", "nothing was imported");
+        assertThat(cluster.log(0).size()).isEqualTo(entries);
+    }
+
+    @Test
+    void aPipeThatReturnsTheImportedKeysIsStopped() throws IOException {
+        start(1, "");
+        String text = line("a", "1") + line("z/a", "1");
+        in = stream(text);
+        assertThat(kv("import", "-", "--prefix", "z/")).isEqualTo(1);
+        assertThat(err.toString()).contains("line 2", "save the input to a file");
+        assertThat(kv("import", file(text), "--prefix", "z/")).isZero();
     }
 }

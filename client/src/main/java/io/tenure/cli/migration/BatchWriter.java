@@ -37,6 +37,8 @@ final class BatchWriter {
     private record Batch(List<Entry> entries, CompletableFuture<WriteResult> result, long successesBefore) {}
 
     private final TenureClient client;
+    private final Overwrites overwrites;
+    private final boolean isDryRun;
     private final Map<ByteString, Entry> unsent = new LinkedHashMap<>();
     private final Deque<Batch> inFlight = new ArrayDeque<>();
     private final Set<ByteString> inFlightKeys = new HashSet<>();
@@ -50,8 +52,15 @@ final class BatchWriter {
     private long written;
     private boolean isAnyOutcomeUnknown;
 
-    BatchWriter(TenureClient client) {
+    /** In a dry run, it reads the existing keys, and counts each batch as written without sending it. */
+    BatchWriter(TenureClient client, boolean isDryRun) {
         this.client = client;
+        this.isDryRun = isDryRun;
+        overwrites = new Overwrites(client);
+    }
+
+    Overwrites overwrites() {
+        return overwrites;
     }
 
     /** Blocks while too much is in flight. */
@@ -79,7 +88,7 @@ final class BatchWriter {
     }
 
     boolean mayHaveWritten() {
-        return written > 0 || isAnyOutcomeUnknown;
+        return !isDryRun && (written > 0 || isAnyOutcomeUnknown);
     }
 
     private void sendUnsent() throws InvalidInputException {
@@ -91,7 +100,10 @@ final class BatchWriter {
         }
         inFlightKeys.addAll(unsent.keySet());
         inFlightBytes += unsentBytes;
-        sendInBatches(unsent.values());
+        if (!unsent.isEmpty()) {
+            List<Entry> entries = List.copyOf(unsent.values());
+            inFlight.add(track(entries, overwrites.count(entries).thenCompose(counted -> send(entries))));
+        }
         unsent.clear();
         unsentBytes = 0;
     }
@@ -114,6 +126,9 @@ final class BatchWriter {
     }
 
     private CompletableFuture<WriteResult> send(List<Entry> entries) {
+        if (isDryRun) {
+            return CompletableFuture.completedFuture(null);
+        }
         Entry first = entries.get(0);
         // A cluster that is held at format 1 accepts no transactions, but it accepts this.
         return entries.size() == 1 && first.ttlMillis() == 0

@@ -11,12 +11,14 @@ import java.io.IOException;
 public final class Importer {
     private final SizeLimits limits;
     private final BatchWriter writer;
+    private final String verb;
     private long total = Progress.TOTAL_UNKNOWN;
 
-    /** Prepares an import into the cluster of this client. */
-    public Importer(TenureClient client, SizeLimits limits) {
+    /** Prepares an import into the cluster of this client. A dry run writes nothing. */
+    public Importer(TenureClient client, SizeLimits limits, boolean isDryRun) {
         this.limits = limits;
-        writer = new BatchWriter(client);
+        writer = new BatchWriter(client, isDryRun);
+        verb = isDryRun ? "compared" : "imported";
     }
 
     /** Reads the whole source, and checks the sizes of its keys and values. It sends nothing to the cluster. */
@@ -34,7 +36,7 @@ public final class Importer {
     public void copy(Source source, Progress progress) throws IOException {
         for (Entry entry = next(source); entry != null; entry = next(source)) {
             writer.add(entry);
-            progress.show("imported", writer.written(), total);
+            progress.show(verb, writer.written(), total);
         }
         writer.finish();
     }
@@ -64,5 +66,10 @@ public final class Importer {
     /** Returns false if the import has certainly changed nothing. */
     public boolean mayHaveWritten() {
         return writer.mayHaveWritten();
+    }
+
+    /** Returns the counts of keys that existed before. */
+    public Overwrites overwrites() {
+        return writer.overwrites();
     }
 }

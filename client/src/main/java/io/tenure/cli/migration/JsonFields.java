@@ -38,7 +38,7 @@ final class JsonFields {
         int index = known.indexOf(name);
         if (index < 0) {
             throw invalid("unknown field " + Entry.quote(name) + "; the fields are " + String.join(", ", known)
-                    + (name.equals("revision") ? ". Use 'kv export' instead of 'kv scan', which omits TTLs" : ""));
+                    + adviceFor(name));
         }
         if ((seenBits & (1 << index)) != 0) {
             throw invalid("the field '" + name + "' appears twice; remove one");
@@ -46,6 +46,19 @@ final class JsonFields {
         seenBits |= 1 << index;
         json.nextToken();
         return name;
+    }
+
+    private static String adviceFor(String unknownField) {
+        return switch (unknownField) {
+            case "revision" -> ". Use 'kv export' instead of 'kv scan', which omits TTLs";
+            case "LockIndex", "CreateIndex" -> ". Use 'consul kv export' instead of Consul's HTTP API";
+            default -> "";
+        };
+    }
+
+    /** Returns whether this known field has appeared so far. */
+    boolean has(String field) {
+        return (seenBits & (1 << known.indexOf(field))) != 0;
     }
 
     ByteString text() throws IOException {

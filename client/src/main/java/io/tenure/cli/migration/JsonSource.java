@@ -13,11 +13,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
+import java.util.Optional;
 
-/** Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl get -w json}. */
+/**
+ * Streams keys from JSON: the objects that {@code kv export} writes, arrays of them, and the output of {@code etcdctl get -w json} and
+ * {@code consul kv export}.
+ */
 public final class JsonSource implements Source {
-    private static final List<String> FIELDS = List.of("key", "keyBase64", "value", "valueBase64", "ttlMillis");
+    private static final List<String> FIELDS =
+            List.of("key", "keyBase64", "value", "valueBase64", "ttlMillis", "flags", "namespace", "partition");
     private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"1\"}";
+
+    private static final String NOT_JSON =
+            "the input does not begin with a JSON object or array. 'kv import' reads the output of 'kv export',"
+                    + " 'consul kv export' and \"etcdctl get --prefix '' -w json\". Without -w json, the output of"
+                    + " etcdctl does not show where a value ends";
 
     /** The largest value in base64 fits. */
     private static final int STRING_CHARS_MAX = Limits.VALUE_BYTES_MAX_HIGHEST / 2 * 3;
@@ -31,12 +41,15 @@ public final class JsonSource implements Source {
     private final UnicodeReader text;
     private final JsonParser json;
     private final Skipped skipped = new Skipped();
+    private final ConsulKeys consul = new ConsulKeys();
     /** Null outside the output of etcdctl. */
     private EtcdResponse etcd;
 
     private final boolean allowsEmptyValues;
     /** Where the object that is being read begins; 0 between objects. */
     private int objectLine;
+
+    private boolean hasBegun;
 
     /** Reads from a stream, which the caller closes. */
     public JsonSource(InputStream in) throws IOException {
@@ -75,6 +88,11 @@ public final class JsonSource implements Source {
         return skipped;
     }
 
+    @Override
+    public Optional<String> warning() {
+        return consul.warning();
+    }
+
     private Entry read() throws IOException {
         while (true) {
             if (etcd != null) {
@@ -99,6 +117,10 @@ public final class JsonSource implements Source {
     /** Moves to the start of the next object, into and out of arrays at the top level. Returns false at the end of the input. */
     private boolean findObject() throws IOException {
         for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+            if (!hasBegun && !token.isStructStart()) {
+                throw new InvalidInputException(JsonFields.at(json.currentTokenLocation()) + NOT_JSON);
+            }
+            hasBegun = true;
             if (token == JsonToken.START_OBJECT) {
                 return true;
             }
@@ -117,10 +139,16 @@ public final class JsonSource implements Source {
         ByteString key = null;
         ByteString value = null;
         long ttlMillis = 0;
+        boolean hasFlags = false;
+        ByteString partition = ByteString.EMPTY;
+        ByteString namespace = ByteString.EMPTY;
         for (String name = fields.current(); name != null; name = fields.next()) {
             switch (name) {
                 case "key", "keyBase64" -> key = readBytes(fields, name, "key", key);
                 case "value", "valueBase64" -> value = readBytes(fields, name, "value", value);
+                case "flags" -> hasFlags = !fields.isZero();
+                case "partition" -> partition = fields.text();
+                case "namespace" -> namespace = fields.text();
                 default -> ttlMillis = fields.ttlMillis();
             }
         }
@@ -128,7 +156,15 @@ public final class JsonSource implements Source {
             throw new InvalidInputException("line " + objectLine + ": the field '" + (key == null ? "key" : "value")
                     + "' is missing; expected an object such as " + EXAMPLE);
         }
-        return JsonFields.withinLimits(new Entry(key, value, ttlMillis, objectLine));
+        boolean isConsul = fields.has("flags") && fields.has("value");
+        if (!isConsul && (fields.has("flags") || fields.has("partition") || fields.has("namespace"))) {
+            throw new InvalidInputException("line " + objectLine
+                    + ": 'flags', 'namespace' and 'partition' belong to an export of Consul, whose objects have"
+                    + " 'key', 'flags' and 'value'");
+        }
+        Entry entry = new Entry(key, value, ttlMillis, objectLine);
+        return JsonFields.withinLimits(
+                isConsul ? consul.decode(entry, hasFlags, List.of(partition, namespace)) : entry);
     }
 
     private static ByteString readBytes(JsonFields fields, String name, String textName, ByteString earlier)
@@ -142,6 +178,9 @@ public final class JsonSource implements Source {
     private String syntaxError(JsonProcessingException error) {
         String message = error.getOriginalMessage();
         int line = json.currentLocation().getLineNr();
+        if (!hasBegun) {
+            return "line " + line + ": " + NOT_JSON;
+        }
         if (message.startsWith("Unexpected end-of-input")) {
             return "line " + (objectLine == 0 ? line : objectLine) + ": the input ends inside "
                     + (objectLine == 0 ? "an array" : "the object that begins here") + "; it may be truncated";

@@ -40,6 +40,11 @@ public final class Progress implements AutoCloseable {
         return new Progress(err, () -> succeeds("test -t 2 && ! test -t 1"), System::nanoTime);
     }
 
+    /** Returns whether standard output is a terminal. */
+    public static boolean isOutputTerminal() {
+        return succeeds("test -t 1");
+    }
+
     /** Java can only report whether standard input and output are both terminals, so a shell is asked. */
     private static boolean succeeds(String test) {
         try {

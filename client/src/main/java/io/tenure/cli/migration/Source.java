@@ -1,6 +1,7 @@
 package io.tenure.cli.migration;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Delivers the keys of an import one by one. One thread uses it. */
 public interface Source {
@@ -14,4 +15,9 @@ public interface Source {
 
     /** Returns the keys that were left out so far. */
     Skipped skipped();
+
+    /** Returns what the user should know about the keys that were delivered so far. */
+    default Optional<String> warning() {
+        return Optional.empty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.tenure.cli.migration;
 
+import io.tenure.protocol.FileKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -11,6 +12,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * Decodes JSON text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. Jackson's own decoding would replace or accept some
@@ -29,8 +31,12 @@ final class UnicodeReader extends Reader {
 
     UnicodeReader(InputStream in) throws IOException {
         this.in = in;
-        byte[] start = in.readNBytes(SIGNATURE_BYTES);
-        Charset charset = charset(HexFormat.of().formatHex(start));
+        byte[] start = in.readNBytes(FileKind.START_BYTES);
+        Optional<String> otherKind = FileKind.explain(start);
+        if (otherKind.isPresent()) {
+            throw new InvalidInputException("the input " + otherKind.get());
+        }
+        Charset charset = charset(HexFormat.of().formatHex(start, 0, Math.min(start.length, SIGNATURE_BYTES)));
         decoder = charset.newDecoder();
         bytes.put(start).flip();
         ByteBuffer mark = charset.encode("\uFEFF");
@@ -40,19 +46,7 @@ final class UnicodeReader extends Reader {
     }
 
     /** JSON begins with an ASCII character, so the zero bytes show the encoding if no byte order mark does. */
-    private static Charset charset(String startHex) throws InvalidInputException {
-        if (startHex.matches("1f8b.*|504b0304|28b52ffd|fd377a58|425a68..")) {
-            throw new InvalidInputException(
-                    "the input is compressed; unpack it first, as in: gunzip -c FILE | kv import -");
-        }
-        if (startHex.equals("52454449")) {
-            throw new InvalidInputException(
-                    "the input looks like an RDB file of Redis; load it into a Redis server and use --from-redis");
-        }
-        if (startHex.equals("74656e75")) {
-            throw new InvalidInputException(
-                    "the input looks like a backup, which 'tenure restore' reads; 'kv import' reads the output of 'kv export'");
-        }
+    private static Charset charset(String startHex) {
         if (startHex.matches("fffe0000|..000000")) {
             return Charset.forName("UTF-32LE");
         }

@@ -9,10 +9,12 @@ import io.tenure.client.FakeCluster;
 import io.tenure.client.OutcomeUnknownException;
 import io.tenure.client.TenureClient;
 import io.tenure.protocol.proto.ClientReply;
+import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.TransactionReply;
 import io.tenure.protocol.proto.TransactionRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +35,7 @@ class BatchWriterTest {
     private final FakeCluster cluster = new FakeCluster(1);
     private final TenureClient client =
             TenureClient.connect(ClientOptions.of(cluster.addresses()).withTimeout(TIMEOUT));
-    private final BatchWriter writer = new BatchWriter(client);
+    private final BatchWriter writer = new BatchWriter(client, false);
     private final Map<String, String> store = new ConcurrentHashMap<>();
     private final Set<Long> requestNumbers = ConcurrentHashMap.newKeySet();
 
@@ -45,6 +47,12 @@ class BatchWriterTest {
 
     private void respondUnknownWhile(Predicate<TransactionRequest> isDelayed) {
         cluster.script = (node, request) -> {
+            if (request.hasGetMany()) {
+                return ClientReply.newBuilder()
+                        .setOutcome(Outcome.DONE)
+                        .addAllVersions(Collections.nCopies(
+                                request.getGetMany().getKeysCount(), KeyVersion.getDefaultInstance()));
+            }
             if (!request.hasTransaction()) {
                 return null;
             }

@@ -177,4 +177,35 @@ class JsonSourceTest {
     void aBackupIsRecognized() {
         assertRefused(bytes("tenure-backup 1 production", UTF_8), "'tenure restore' reads");
     }
+
+    @Test
+    void consulValuesAreDecodedWhereverTheFlagsAppear() throws IOException {
+        assertThat(read("[{`key`:`a/`,`flags`:0,`value`:``},{`value`:`MQ==`,`key`:`b`,`flags`:18446744073709551615}]"))
+                .containsExactly("a/=/0", "b=1/0");
+        assertThat(read("[{`key`:`b`,`value`:`MQ==`}]")).containsExactly("b=MQ==/0");
+        assertRefused(bytes("{`key`:`a`,`flags`:0,`value`:`a b`}", UTF_8), "line 1", "Consul", "base64");
+    }
+
+    @Test
+    void consulNamespacesAreNotMerged() {
+        String key = "{`key`:`a`,`flags`:0,`value`:``,`namespace`:`NAME`}\n";
+        assertRefused(bytes(key.replace("NAME", "x") + key.replace("NAME", "y"), UTF_8), "line 2", "--prefix");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/a\n1\n", "a\n{}\n", "7\n1\n", "REDIS_URL\nx\n", "tenure/a\n1\n", "BZh/a\n1\n"})
+    void plainOutputOfEtcdctlIsExplained(String text) {
+        assertRefused(bytes(text, UTF_8), "etcdctl get --prefix '' -w json");
+    }
+
+    @Test
+    void theFilesOfOtherStoresAreExplained() {
+        assertRefused(
+                HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"),
+                "etcdutl snapshot restore");
+        assertRefused(bytes("*2\r\n$6\r\nSELECT\r\n", UTF_8), "append-only file", "--from-redis");
+        assertRefused(bytes("meta.json" + "\0".repeat(248) + "ustar", UTF_8), "consul kv export");
+        assertRefused(bytes("[{`LockIndex`:0,`Key`:`a`}]", UTF_8), "consul kv export");
+        assertRefused(bytes("tenure-snapshot 2\n", UTF_8), "tenure recover");
+    }
 }

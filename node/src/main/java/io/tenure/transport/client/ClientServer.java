@@ -26,6 +26,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.RedisDatabase;
 import io.tenure.security.Access;
 import io.tenure.security.Caller;
 import io.tenure.security.Identity;
@@ -41,6 +42,7 @@ import io.tenure.transport.PortRules;
 import io.tenure.transport.RateLimitedLog;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +70,7 @@ public final class ClientServer {
     private final ClientGateway gateway;
     private final ClientServerLimits limits;
     private final RateLimitedLog log;
+    private List<RedisDatabase> redisDatabases = List.of();
     private final FrameEncoder encoder = new FrameEncoder();
     private Listener listener;
     private int connections;
@@ -124,6 +127,11 @@ public final class ClientServer {
         return new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1);
     }
 
+    /** Sets the databases that each handshake states, for {@code kv import}. Call it before {@link #open}. */
+    public void announce(List<RedisDatabase> databases) {
+        redisDatabases = List.copyOf(databases);
+    }
+
     /** Where it listens. */
     public InetSocketAddress address() {
         return listener.address();
@@ -144,6 +152,7 @@ public final class ClientServer {
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
                 .setRunsScripts(gateway.runsScripts())
+                .addAllRedisDatabases(redisDatabases)
                 .build();
     }
 
