@@ -2,10 +2,18 @@ package io.tenure.cli;
 
 import io.tenure.cli.backup.Backup;
 import io.tenure.cli.backup.BackupOutput;
+import io.tenure.cli.backup.BackupStream;
+import io.tenure.cli.backup.BackupTarget;
 import io.tenure.cli.migration.Progress;
 import io.tenure.cli.terminal.InterruptNotice;
+import io.tenure.command.FileNames;
+import io.tenure.command.InputFile;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,14 +25,16 @@ import picocli.CommandLine.Parameters;
                     + " FILE is replaced only by a complete and verified backup. 'tenure restore' creates a new cluster from it."
         },
         footerHeading = Subcommand.EXAMPLES,
-        footer = "  kv backup tenure.backup")
+        footer = {"  kv backup tenure.backup", "  kv backup - | gzip > tenure.backup.gz"})
 final class BackupCommand extends Subcommand {
-    @Parameters(paramLabel = "FILE", description = "The file to write. Only its owner can read it.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The file to write, which only its owner can read, or - for standard output.")
     private String file;
 
     @Override
     public Integer call() throws IOException {
-        try (BackupOutput output = new BackupOutput(file)) {
+        try (BackupTarget output = open()) {
             Backup.Taken taken;
             InterruptNotice notice = new InterruptNotice(kv.err(), "no backup was saved");
             try (notice;
@@ -36,7 +46,7 @@ final class BackupCommand extends Subcommand {
                 return e instanceof Backup.Denied ? Kv.DENIED : Kv.NOT_DONE;
             } catch (UncheckedIOException e) {
                 kv.err()
-                        .println("kv: no backup was saved: cannot write " + file + ": "
+                        .println("kv: no backup was saved: cannot write to " + name() + ": "
                                 + e.getCause().getMessage());
                 return Kv.NOT_DONE;
             }
@@ -46,15 +56,38 @@ final class BackupCommand extends Subcommand {
         }
     }
 
+    private BackupTarget open() throws IOException {
+        if (!isStandardOutput()) {
+            Path path = FileNames.path(file);
+            return InputFile.isPipe(path) ? new BackupStream(Files.newOutputStream(path)) : new BackupOutput(file);
+        }
+        if (kv.isInShell()) {
+            throw usageError(
+                    "'backup -' is not available in the shell, whose other output would corrupt it; name a file");
+        }
+        if (Progress.isOutputTerminal()) {
+            throw usageError("standard output is a terminal; redirect it, or name a file");
+        }
+        return new BackupStream(kv.out().bytes());
+    }
+
+    private boolean isStandardOutput() {
+        return List.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1").contains(file);
+    }
+
+    private String name() {
+        return isStandardOutput() ? "standard output" : file;
+    }
+
     private void print(Backup.Taken taken, BackupOutput.Contents contents) {
+        PrintWriter out = isStandardOutput() ? kv.err() : kv.out();
         if (kv.format() == Kv.Format.TEXT) {
-            kv.out()
-                    .println("saved " + contents.keys() + " keys of cluster " + taken.clusterId() + " at index "
-                            + contents.index() + " to " + file + " (" + contents.bytes() + " bytes, from node "
-                            + taken.node() + ")");
+            out.println("saved " + contents.keys() + " keys of cluster " + taken.clusterId() + " at index "
+                    + contents.index() + " to " + name() + " (" + contents.bytes() + " bytes, from node "
+                    + taken.node() + ")");
             return;
         }
-        Answers.printJson(kv.out(), json -> {
+        Answers.printJson(out, json -> {
             json.writeStringField("outcome", "done");
             json.writeStringField("file", file);
             json.writeStringField("cluster", taken.clusterId());

@@ -23,6 +23,11 @@ public final class CommandOutput extends PrintWriter {
         this.stream = stream;
     }
 
+    /** The same place for binary data. A failed write throws, and closing this stream does nothing. */
+    public OutputStream bytes() {
+        return stream;
+    }
+
     /** A second way to the same place, as {@code System.out} is one. */
     public PrintStream stream() {
         return new PrintStream(stream, true, StandardCharsets.UTF_8);

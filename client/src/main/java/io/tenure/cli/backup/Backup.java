@@ -32,7 +32,7 @@ public final class Backup {
     public static final Duration STALL_MAX = Duration.ofMinutes(10);
 
     private final TenureClient client;
-    private final BackupOutput output;
+    private final BackupTarget output;
     private final Progress progress;
     private final Duration stallMax;
 
@@ -49,7 +49,7 @@ public final class Backup {
     }
 
     /** Prepares a backup that leaves a node whose snapshot has not grown for {@code stallMax}. */
-    public Backup(TenureClient client, BackupOutput output, Progress progress, Duration stallMax) {
+    public Backup(TenureClient client, BackupTarget output, Progress progress, Duration stallMax) {
         this.stallMax = stallMax;
         this.client = client;
         this.output = output;
@@ -93,6 +93,10 @@ public final class Backup {
                 throw e;
             } catch (IOException e) {
                 failures.add("the node at " + node.address() + ": " + e.getMessage());
+                if (!output.canBeginAgain()) {
+                    failures.add("the output is incomplete, and a pipe cannot begin again with another node");
+                    break;
+                }
             }
         }
         throw new IOException(failures.isEmpty() ? "no node responded" : String.join("; ", failures));
@@ -102,7 +106,7 @@ public final class Backup {
         BackupReply part = awaitFirstPart(link, leastIndex);
         BackupRequest.Builder request = BackupRequest.newBuilder().setDownload(part.getDownload());
         while (true) {
-            output.append(part.getData().asReadOnlyByteBuffer());
+            output.append(part.getData());
             request.setOffset(request.getOffset() + part.getData().size());
             if (request.getOffset() >= part.getTotalBytes()) {
                 return;

@@ -11,6 +11,7 @@ import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ScanReply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -54,6 +55,17 @@ final class BackupTest {
                 .hasMessageContaining("its snapshot ends at index 9");
     }
 
+    @Test
+    void aPipeGetsNeitherTheEndOfABadSnapshotNorASecondSnapshot() {
+        ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+        assertThatThrownBy(() ->
+                        take(2, new BackupStream(pipe), poll -> snapshot(poll == 1 ? ACKNOWLEDGED - 1 : ACKNOWLEDGED)))
+                .hasMessageContaining("the output is incomplete");
+        assertThat(pipe.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("tenure-backup")
+                .doesNotContain("\nend ");
+    }
+
     private static BackupReply.Builder snapshot(long index) {
         String lines = "tenure-snapshot 1\nlast " + index + " 1\n";
         CRC32C checksum = new CRC32C();
@@ -67,11 +79,15 @@ final class BackupTest {
     }
 
     private Backup.Taken take(IntFunction<BackupReply.Builder> replies) throws IOException {
+        return take(1, new BackupOutput(directory.resolve("backup").toString()), replies);
+    }
+
+    private static Backup.Taken take(int nodes, BackupTarget output, IntFunction<BackupReply.Builder> replies)
+            throws IOException {
         AtomicInteger polls = new AtomicInteger();
-        try (FakeCluster cluster = new FakeCluster(1);
+        try (FakeCluster cluster = new FakeCluster(nodes);
                 TenureClient client = TenureClient.connect(cluster.addresses());
-                BackupOutput output =
-                        new BackupOutput(directory.resolve("backup").toString());
+                output;
                 Progress progress = Progress.onStandardError(new PrintWriter(Writer.nullWriter()))) {
             cluster.script = (node, request) -> {
                 ClientReply.Builder done = ClientReply.newBuilder().setOutcome(Outcome.DONE);

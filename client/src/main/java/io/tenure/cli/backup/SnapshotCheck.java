@@ -1,0 +1,55 @@
+package io.tenure.cli.backup;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/** Compares a snapshot, as its bytes pass by, with the checksum in its last line. */
+final class SnapshotCheck {
+    /** The first two lines fit into this many bytes, and so does the last one. */
+    private static final int EDGE_BYTES = 128;
+
+    private static final Pattern START = Pattern.compile("tenure-snapshot \\d+\nlast (\\d{1,18}) ");
+    private static final Pattern END = Pattern.compile("(?<=\n)end (\\d{1,18}) ([0-9a-f]{8})\n\\z");
+
+    private final CRC32C checksum = new CRC32C();
+    private ByteString head = ByteString.EMPTY;
+    private ByteString tail = ByteString.EMPTY;
+    private long bytes;
+
+    SnapshotCheck(long headerBytes) {
+        bytes = headerBytes;
+    }
+
+    /** Takes the next bytes, and returns those that have now left the {@link #tail}. */
+    ByteString add(ByteString part) {
+        bytes += part.size();
+        head = head.concat(part.substring(0, Math.min(part.size(), EDGE_BYTES - head.size())));
+        ByteString all = tail.concat(part);
+        ByteString passed = all.substring(0, Math.max(0, all.size() - EDGE_BYTES));
+        passed.asReadOnlyByteBufferList().forEach(checksum::update);
+        tail = all.substring(passed.size());
+        return passed;
+    }
+
+    /** The newest bytes, which include the last line once all have been added. */
+    ByteString tail() {
+        return tail;
+    }
+
+    /** Call it once, after the last bytes. */
+    BackupOutput.Contents verify() throws IOException {
+        Matcher start = START.matcher(head.toString(StandardCharsets.ISO_8859_1));
+        Matcher end = END.matcher(tail.toString(StandardCharsets.ISO_8859_1));
+        if (start.lookingAt() && end.find()) {
+            checksum.update(tail.toByteArray(), 0, end.start());
+            if (checksum.getValue() == Long.parseLong(end.group(2), 16)) {
+                return new BackupOutput.Contents(Long.parseLong(end.group(1)), Long.parseLong(start.group(1)), bytes);
+            }
+        }
+        throw new IOException("the checksum of its snapshot is wrong; run \"tenure verify\" on that node");
+    }
+}
