@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.CommandHints;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
@@ -7,6 +8,7 @@ import io.tenure.client.OutcomeUnknownException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -18,9 +20,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Prints the error message of a failed command, and returns its exit code. */
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private static final String END_OF_OPTIONS = "put -- before arguments that begin with a dash, as in: kv ";
-
-    /** Operators look for these next to backup. */
-    private static final List<String> NODE_COMMANDS = List.of("verify", "restore", "recover");
 
     private final Connection connection;
 
@@ -94,11 +93,9 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         if (!takesCommand) {
             return "unexpected argument '" + first + "'" + (takesText ? "; quote text that contains spaces" : "");
         }
-        if (NODE_COMMANDS.contains(first)) {
-            return "'" + first + "' is a command of the node; run 'tenure " + first + "', as docs/backup.md describes";
-        }
-        if (first.equals("certs")) {
-            return "'certs' is a command of the node; run 'tenure certs --help'";
+        Optional<String> hint = CommandHints.explain(first, Commands.names());
+        if (line.getParent() == null && hint.isPresent()) {
+            return hint.get();
         }
         List<String> similar =
                 wrong instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();

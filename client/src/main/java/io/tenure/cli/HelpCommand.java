@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.CommandHints;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,7 +27,9 @@ final class HelpCommand extends Subcommand {
         for (String name : names) {
             asked = asked.getSubcommands().get(name);
             if (asked == null) {
-                throw new ParameterException(root, "unknown command '" + String.join(" ", names) + "'");
+                String typed = String.join(" ", names);
+                throw new ParameterException(
+                        root, CommandHints.explain(typed, Commands.names()).orElse("unknown command '" + typed + "'"));
             }
         }
         asked.usage(kv.out());

@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.cli.terminal.CommandHints;
 import io.tenure.cli.terminal.History;
 import io.tenure.cli.terminal.Words;
 import io.tenure.command.CommandOutput;
@@ -196,7 +197,7 @@ final class Shell {
         } else if (UNAVAILABLE.contains(command)) {
             refuse(command + " is not available in the shell; run 'kv " + command + "' on its own");
         } else {
-            refuse("unknown command '" + command + "'; try help");
+            refuse(CommandHints.explain(command, COMMANDS).orElse("unknown command '" + command + "'; try help"));
         }
         if (words.equals(List.of("help"))) {
             out.println("In the shell, omit 'kv', quote words that contain spaces, and type 'exit' to leave.");

@@ -399,10 +399,10 @@ class KvTest {
             value = {
                 "''|kv: a command is required: get, mget, scan, watch, ttl, set, mset, add, expire, delete, delete-prefix, txn, lock, backup, export, import, health, status, check, members, user, slow, placement, transfer, shell, help",
                 "restore f|kv: 'restore' is a command of the node; run 'tenure restore', as docs/backup.md describes",
-                "put a 1|kv: unknown command 'put'",
+                "put a 1|kv: unknown command 'put'; use 'kv set KEY VALUE'",
                 "sett a 1|kv: unknown command 'sett'; did you mean 'set'?",
                 "--clutser h:1 get a|kv: unknown option '--clutser'",
-                "help put|kv: unknown command 'put'",
+                "help put|kv: unknown command 'put'; use 'kv set KEY VALUE'",
                 "set a|kv: either VALUE or --file FILE is required",
                 "set a 1 --file f|kv: VALUE cannot be combined with --file",
                 "set a 1 2|kv: unexpected argument '2'; quote text that contains spaces",

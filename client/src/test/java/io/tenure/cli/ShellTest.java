@@ -102,7 +102,7 @@ class ShellTest {
                         line -> assertThat(line).contains("\"value\":\"\""));
         assertThat(err.toString().lines().toList())
                 .containsExactly(
-                        "kv: unknown command 'put'; try help",
+                        "kv: unknown command 'put'; use 'kv set KEY VALUE'",
                         "kv: a closing \" is missing",
                         "kv: unknown command '-h'; try help",
                         "kv: Missing required parameter: 'KEY'",

@@ -1,0 +1,42 @@
+package io.tenure.cli.terminal;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Points from the commands of etcdctl, redis-cli and the node to the right one. */
+public final class CommandHints {
+    private static final Set<String> RESTORE_COMMANDS = Set.of("verify", "restore", "recover");
+    private static final Set<String> NODE_COMMANDS = Set.of("certs", "join", "rejoin", "begin", "demo");
+
+    private CommandHints() {}
+
+    /** Returns the error message for a word that is not one of {@code commands}, or empty if there is no advice for it. */
+    public static Optional<String> explain(String word, List<String> commands) {
+        if (NODE_COMMANDS.contains(word) || RESTORE_COMMANDS.contains(word)) {
+            return Optional.of("'" + word + "' is a command of the node; run 'tenure " + word
+                    + (NODE_COMMANDS.contains(word) ? " --help'" : "', as docs/backup.md describes"));
+        }
+        String name = word.toLowerCase(Locale.ROOT);
+        return Optional.ofNullable(commands.contains(name) ? "'kv " + name + "'" : replacement(name))
+                .map(advice -> "unknown command '" + word + "'; use " + advice);
+    }
+
+    private static String replacement(String name) {
+        return switch (name) {
+            case "put" -> "'kv set KEY VALUE'";
+            case "snapshot", "save", "bgsave" ->
+                "'kv backup FILE' to save a backup, 'tenure verify' to check it, and 'tenure restore' to restore it";
+            case "endpoint", "ping", "info", "alarm" -> "'kv health' or 'kv status'";
+            case "member" -> "'kv members'";
+            case "move-leader" -> "'kv transfer'";
+            case "lease", "setex" -> "'kv set KEY VALUE --ttl TIME' or 'kv expire'";
+            case "role", "auth", "acl" -> "'kv user'";
+            case "keys", "ls", "list" -> "'kv scan PREFIX'";
+            case "incr", "incrby", "decr", "decrby" -> "'kv add KEY N'";
+            case "del", "rm", "unlink" -> "'kv delete KEY'";
+            default -> null;
+        };
+    }
+}
