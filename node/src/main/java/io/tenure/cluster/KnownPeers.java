@@ -1,10 +1,13 @@
 package io.tenure.cluster;
 
+import io.tenure.protocol.proto.PeerRecord;
+import io.tenure.protocol.proto.PeerRefusal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +37,8 @@ public final class KnownPeers {
     private final Set<Integer> rejoining = new HashSet<>();
 
     private final MemberFormats formats;
+    private final Quarantine quarantine;
+    private final PeerProcesses processes = new PeerProcesses(this);
     private final Consumer<List<KnownPeer>> changed;
     private final Supplier<List<KnownPeer>> noted;
     private final List<IntConsumer> shutOut = new ArrayList<>();
@@ -45,6 +50,13 @@ public final class KnownPeers {
 
     /** Goes on with what is known, and holds what it learns for noted at once. */
     public KnownPeers(List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax) {
+        this(remembered, changed, formatMax, new Quarantine(Optional.empty(), () -> false, () -> {}));
+    }
+
+    /** The same, for a node that records its own quarantine. */
+    public KnownPeers(
+            List<KnownPeer> remembered, Consumer<List<KnownPeer>> changed, int formatMax, Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.formats = new MemberFormats(formatMax, Map.of(), () -> {});
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
@@ -61,7 +73,9 @@ public final class KnownPeers {
             List<KnownPeer> remembered,
             Consumer<List<KnownPeer>> changed,
             Supplier<List<KnownPeer>> noted,
-            MemberFormats formats) {
+            MemberFormats formats,
+            Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.formats = formats;
         remembered.forEach(peer -> known.put(peer.id(), peer));
         this.changed = changed;
@@ -73,12 +87,37 @@ public final class KnownPeers {
         return formats;
     }
 
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
+    public PeerProcesses processes() {
+        return processes;
+    }
+
+    /** What is known of each peer, for this node's status. */
+    public List<PeerRecord> records() {
+        return known.values().stream()
+                .map(peer -> PeerRecord.newBuilder()
+                        .setNodeId(peer.id())
+                        .setIncarnation(peer.incarnation())
+                        .setBootCount(peer.bootCount())
+                        .setResponds(processes.responds(peer.id()))
+                        .build())
+                .toList();
+    }
+
     /**
      * To be noted when a handshake begins. While this process pauses, the hellos of two starts of a peer may come to wait here, and
      * be read in any order: by this the older one is told from that of an old copy.
      */
     public int revision() {
         return revision;
+    }
+
+    /** Returns a revision that only handshakes which begin after this call will see. */
+    int nextRevision() {
+        return ++revision;
     }
 
     /** Like {@link #admit(KnownPeer, boolean, int)}, for a peer that has said who it is just now. */
@@ -97,39 +136,80 @@ public final class KnownPeers {
             return null; // It has lost its metadata, and only asks what others have: what is known of its folder may
             // come back.
         }
-        KnownPeer before = known.get(peer.id());
-        boolean sameFolder = before != null && before.incarnation() == peer.incarnation();
-        boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
-        if (isLate && (!sameFolder || isOlder(peer, before))) {
-            // Whoever is alive says hello again.
-            return "node " + peer.id() + " may have restarted since it sent this handshake";
-        }
-        if (before != null && !sameFolder && !isRejoining) {
-            return "node " + peer.id() + " connected with a different data directory than before (incarnation "
-                    + Long.toHexString(peer.incarnation()) + ", previously " + Long.toHexString(before.incarnation())
-                    + "), so " + WAY_OUT;
-        }
-        if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
-            return "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY;
-        }
-        if (sameFolder && isOlder(peer, before)) {
-            // For good: once it has started often enough, its count would tell nothing any more.
-            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
-            return "node " + peer.id() + " connected with boot count " + Long.toUnsignedString(peer.bootCount())
-                    + ", but had already reached " + Long.toUnsignedString(before.bootCount()) + ":" + OLD_COPY;
+        Objection objection = objectionTo(peer, isRejoining, revisionBefore);
+        if (objection != null) {
+            banIfOld(peer, objection);
+            return objection.reason();
         }
         if (isRejoining) {
             rejoining.add(peer.id());
         } else {
             rejoining.remove(peer.id());
         }
-        if (!sameFolder || peer.bootId() != 0) {
+        if (!hasDirectory(peer) || peer.bootId() != 0) {
             remember(peer);
         }
         return isWaiting(peer)
                 ? "node " + peer.id()
                         + " has a new data directory, and will be accepted as soon as this node has recorded that on disk"
                 : null;
+    }
+
+    /** What the records say against the peer, or null. It changes nothing. */
+    Objection objectionTo(KnownPeer peer, boolean isRejoining, int revisionBefore) {
+        KnownPeer before = known.get(peer.id());
+        if (before == null || peer.incarnation() == 0) {
+            return null;
+        }
+        boolean sameFolder = hasDirectory(peer);
+        boolean isLate = revisions.getOrDefault(peer.id(), 0) > revisionBefore;
+        if (isLate && (!sameFolder || isOlder(peer, before))) {
+            // Whoever is alive says hello again.
+            return Objection.of("node " + peer.id() + " may have restarted since it sent this handshake");
+        }
+        if (!sameFolder && !isRejoining) {
+            return new Objection(
+                    PeerRefusal.OTHER_DIRECTORY,
+                    "node " + peer.id() + " connected with a different data directory than before (incarnation "
+                            + Long.toHexString(peer.incarnation()) + ", previously "
+                            + Long.toHexString(before.incarnation()) + "), so " + WAY_OUT);
+        }
+        if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
+            return new Objection(
+                    PeerRefusal.OLD_DIRECTORY,
+                    "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY);
+        }
+        if (sameFolder && isOlder(peer, before)) {
+            return new Objection(
+                    PeerRefusal.OLD_DIRECTORY,
+                    "node " + peer.id() + " connected with boot count " + Long.toUnsignedString(peer.bootCount())
+                            + ", but had already reached " + Long.toUnsignedString(before.bootCount()) + ":"
+                            + OLD_COPY);
+        }
+        return null;
+    }
+
+    /** The ban is permanent, because the boot count of an old copy catches up if it is started often enough. */
+    void banIfOld(KnownPeer peer, Objection objection) {
+        if (objection != null && objection.kind() == PeerRefusal.OLD_DIRECTORY) {
+            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
+        }
+    }
+
+    /** Whether this very process has been admitted as the member. */
+    boolean isRecorded(KnownPeer process) {
+        return process.bootId() != 0 && process.equals(known.get(process.id()));
+    }
+
+    /** Records the incarnation of a peer that has never connected before, and nothing of its boots. */
+    void noteDirectory(KnownPeer peer) {
+        if (peer.incarnation() != 0 && !known.containsKey(peer.id())) {
+            remember(new KnownPeer(peer.id(), peer.incarnation(), 0, 0));
+        }
+    }
+
+    private boolean hasDirectory(KnownPeer peer) {
+        return known.containsKey(peer.id()) && mayBe(peer.id(), peer.incarnation());
     }
 
     /**
@@ -160,6 +240,7 @@ public final class KnownPeers {
      */
     void forget(IntPredicate isRemoved) {
         formats.forget(isRemoved);
+
         List<Integer> oldest = known.keySet().stream()
                 .filter(isRemoved::test)
                 .limit(Math.max(0, known.size() - KEPT_MAX))

@@ -3,6 +3,7 @@ package io.tenure.cluster;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
@@ -78,15 +79,18 @@ public final class Membership {
         view = next;
         stated.keySet().removeIf(this::isRemoved);
         known.forget(this::isRemoved);
+        known.processes().retain(peers());
         listeners.forEach(Runnable::run);
     }
 
-    /** The nodes to keep a connection to. A removed node has none. */
+    /** The nodes to keep a connection to. A removed or quarantined node has none. */
     public SortedSet<Integer> peers() {
         SortedSet<Integer> peers = new TreeSet<>(view.contacts().keySet());
         peers.addAll(stated.keySet());
-        peers.removeIf(
-                id -> view.isRemoved() || id == self.nodeId() || addressesOf(id).isEmpty());
+        peers.removeIf(id -> view.isRemoved()
+                || isQuarantined()
+                || id == self.nodeId()
+                || addressesOf(id).isEmpty());
         return peers;
     }
 
@@ -100,6 +104,47 @@ public final class Membership {
                 .filter(address -> peer == self.nodeId() || !address.equals(listedAddresses.get(self.nodeId())))
                 .distinct()
                 .toList();
+    }
+
+    /** Whether this node must have no connection to any peer. */
+    public boolean isQuarantined() {
+        return known.quarantine().cause().isPresent();
+    }
+
+    /**
+     * Learns from the result of a connection to a peer who runs at its address, and whether this node may take part.
+     *
+     * @param reply the response to the handshake, whether it accepts or not; null if there was none
+     * @param revisionBefore {@link KnownPeers#revision()} when the connection was begun
+     */
+    public void onDialed(int peer, HelloReply reply, int revisionBefore) {
+        boolean isMember = reply != null
+                && reply.getClusterId().equals(self.clusterId())
+                && reply.getNodeId() == peer
+                && objectionToUid(peer, reply.getClusterUid()) == null
+                && reply.getPeerRefusal() != PeerRefusal.SELF_QUARANTINED;
+        if (!isMember) {
+            known.processes().onNoResponse(peer);
+            return;
+        }
+        KnownPeer process = new KnownPeer(peer, reply.getIncarnation(), reply.getBootCount(), reply.getBootId());
+        known.processes().onResponse(process, reply.getRejoining(), revisionBefore);
+        if (known.quarantine().onReply(reply, view.current())) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Why the process that sent this handshake cannot be the member that it names, or null. */
+    public Objection objectionToProcess(Hello hello, int revisionBefore) {
+        KnownPeer process =
+                new KnownPeer(hello.getNodeId(), hello.getIncarnation(), hello.getBootCount(), hello.getBootId());
+        Objection objection = known.processes().admit(process, hello.getRejoining(), revisionBefore);
+        if (objection != null
+                && objection.kind() == PeerRefusal.UNCONFIRMED_PROCESS
+                && !known.processes().responds(process.id())) {
+            learnAddress(hello); // A member that is new or has moved can be confirmed only there.
+        }
+        return objection;
     }
 
     /** Whether a committed configuration has removed the node. */
@@ -169,6 +214,10 @@ public final class Membership {
 
     /** The sender was admitted. This node also tries the address that it states, because replies use another connection. */
     public void onAdmitted(Hello hello) {
+        learnAddress(hello);
+    }
+
+    private void learnAddress(Hello hello) {
         int from = hello.getNodeId();
         HostPort address = RedisAddresses.parse(hello.getPeerAddress());
         if (address != null && !address.equals(stated.put(from, address))) {

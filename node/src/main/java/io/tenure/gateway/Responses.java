@@ -19,6 +19,7 @@ import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeReport;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.PeerRecord;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.SessionOpened;
 import io.tenure.protocol.proto.SlowWrite;
@@ -49,6 +50,7 @@ final class Responses {
     private final StoreReader store;
     private final Clock clock;
     private final Supplier<String> refusal;
+    private final Supplier<List<PeerRecord>> peers;
     private final Map<String, LongSupplier> numbers;
     private final int sessionWindow;
     private int redirects;
@@ -61,6 +63,7 @@ final class Responses {
         this.clock = clock;
         this.refusal = replica.peerRefusal();
         this.numbers = replica.metrics();
+        this.peers = replica.peers();
         this.sessionWindow = sessionWindow;
     }
 
@@ -311,6 +314,7 @@ final class Responses {
             told.setPlacement(PlacementCodec.encode(placement));
         }
         if (isMonitor) {
+            told.addAllPeers(peers.get());
             numbers.forEach((name, number) ->
                     told.addNumbers(NamedNumber.newBuilder().setName(name).setValue(number.getAsLong())));
         }

@@ -1,6 +1,7 @@
 package io.tenure.replica;
 
 import io.tenure.cluster.ClusterView;
+import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
@@ -45,6 +46,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +63,7 @@ public final class Replica {
     private final ReplicaStorage storage;
     private final NodeIdentity identity;
     private final ClusterView cluster;
+    private final KnownPeers known;
     private final RaftAgent raftAgent;
     private final ClientGateway gateway;
     private final Access access;
@@ -91,7 +94,8 @@ public final class Replica {
                 recovery.hardState().rejoining());
         cluster = new ClusterView(settings.clusterId(), settings.nodeId(), published.members::get);
         PeerInbox peers = new PeerInbox(List.of(), RaftQueues.PEER_MESSAGES_MAX, wakeups.raft);
-        PeerSender sender = dependencies.links().connect(identity, storage.newKnownPeers(), peers, this::offerOptional);
+        known = storage.newKnownPeers();
+        PeerSender sender = dependencies.links().connect(identity, known, peers, this::offerOptional);
         ClientQueues clients = new ClientQueues(
                 new ClientRing(
                         settings.limits().clientRingBytes(),
@@ -178,7 +182,13 @@ public final class Replica {
                 cluster,
                 clock,
                 queues,
-                new ReplicaView(store(), published, settings.clockDriftMax(), sender::refusal, metrics(dependencies)),
+                new ReplicaView(
+                        store(),
+                        published,
+                        settings.clockDriftMax(),
+                        () -> troubleWithPeers(sender),
+                        metrics(dependencies),
+                        known::records),
                 new GatewayLimits(
                         limits.keyBytesMax(),
                         limits.valueBytesMax(),
@@ -187,6 +197,17 @@ public final class Replica {
                         limits.requestWindow()),
                 access,
                 storage.dump);
+    }
+
+    private String troubleWithPeers(PeerSender sender) {
+        String rejoining =
+                raftMeter().isRejoining() ? "node " + identity.nodeId() + " is rejoining, and cannot vote yet" : "";
+        return known.quarantine()
+                .cause()
+                .map(cause -> cause.describe(identity.nodeId()))
+                .orElseGet(() -> Stream.of(rejoining, sender.refusal())
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; ")));
     }
 
     /** The values that {@code kv status -o json} reports in addition to those of the core. */
@@ -202,6 +223,8 @@ public final class Replica {
         metrics.put("format", store::format);
         metrics.put("heldBytes", store::heldBytes);
         metrics.put("keys", store::size);
+        metrics.put("refused", () -> known.quarantine().cause().isPresent() ? 1 : 0);
+        metrics.put("rejoining", () -> raftMeter().isRejoining() ? 1 : 0);
         metrics.put("scrubPasses", storage.scrub::passes);
         long version = TenureVersion.toNumber(TenureVersion.current());
         metrics.put(TenureVersion.NUMBER_NAME, () -> version);

@@ -4,12 +4,15 @@ import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.NodeIdentity;
 import io.tenure.cluster.PeerInbox;
 import io.tenure.cluster.PeerSender;
+import io.tenure.cluster.Quarantine;
 import io.tenure.config.Settings;
 import io.tenure.raft.HardState;
 import io.tenure.raft.Input;
 import io.tenure.replica.members.StoredMembers;
+import io.tenure.stage.Stage;
 import io.tenure.stage.Wakeup;
 import io.tenure.storage.format.DirectoryIdentity;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.format.TimeFile;
 import io.tenure.storage.repair.LostMetadata;
@@ -18,6 +21,7 @@ import io.tenure.storage.repair.RepairMembers;
 import io.tenure.storage.repair.RepairStage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A replica while it repairs its data directory: one stage and its links to the peers. After {@code done} has run, the directory is
@@ -25,7 +29,7 @@ import java.util.List;
  */
 public final class ReplicaRepair {
     private final Wakeup wakeup = new Wakeup();
-    private final RepairStage stage;
+    private final Stage stage;
 
     /**
      * Takes the folder, and looks for what it lacks.
@@ -35,6 +39,10 @@ public final class ReplicaRepair {
      */
     public ReplicaRepair(Settings settings, Dependencies dependencies, long lastIndex, Runnable done) {
         RepairMembers members = new RepairMembers(settings.nodeId(), StoredMembers.read(settings, dependencies.disk()));
+        RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
+        refusal.read().ifPresent(cause -> {
+            throw refusal.failure(cause, settings.nodeId());
+        });
         boolean isAlone = members.others().isEmpty();
         // Alone, it has nobody to break its word to.
         HardState forgotten = isAlone
@@ -61,7 +69,8 @@ public final class ReplicaRepair {
                 repair.bootCount(),
                 0,
                 repair.isRejoining());
-        KnownPeers known = new KnownPeers(List.of(), changed -> {}, settings.formatMax());
+        Quarantine quarantine = new Quarantine(Optional.empty(), () -> false, wakeup);
+        KnownPeers known = new KnownPeers(List.of(), changed -> {}, settings.formatMax(), quarantine);
         PeerInbox inbox = new PeerInbox(members.others(), RaftQueues.PEER_MESSAGES_MAX, wakeup);
         PeerSender sender = dependencies.links().connect(identity, known, inbox, event -> {
             if (event instanceof Input.Removed) {
@@ -70,13 +79,14 @@ public final class ReplicaRepair {
             wakeup.wake();
         });
         sender.follow(members.view());
-        stage = new RepairStage(
+        Stage repairing = new RepairStage(
                 repair,
                 members,
                 dependencies.clock(),
                 inbox,
                 sender,
                 () -> dependencies.afterDisk().accept(done));
+        stage = new QuarantineRecorder(repairing, quarantine, refusal, settings, repair.incarnation(), () -> true);
     }
 
     /** Entries of peers come without the time of their leader, which may have gone back. The next leader or voter tells it. */

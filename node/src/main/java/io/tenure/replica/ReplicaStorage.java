@@ -3,6 +3,7 @@ package io.tenure.replica;
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.MemberFormats;
+import io.tenure.cluster.Quarantine;
 import io.tenure.config.Settings;
 import io.tenure.config.SettingsLimits;
 import io.tenure.kv.store.Applier;
@@ -26,9 +27,11 @@ import io.tenure.replica.dump.DumpStatements;
 import io.tenure.replica.dump.DumpWriter;
 import io.tenure.replica.members.StoredMembers;
 import io.tenure.stage.Inbox;
+import io.tenure.stage.Stage;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.LogDirectory;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StateFiles;
 import io.tenure.storage.wal.DiskWatch;
 import io.tenure.storage.wal.Journal;
@@ -68,6 +71,8 @@ final class ReplicaStorage {
     private final Wakeups wakeups;
     private final Published published;
     private final StateFiles files;
+    private final Quarantine quarantine;
+    private final LogAgent logAgent;
     private final AtomicLong abandonedSnapshots = new AtomicLong();
     private final Inbox<WrittenSnapshot> writtenSnapshots;
     private final AtomicReference<List<KnownPeer>> seenPeers = new AtomicReference<>();
@@ -90,7 +95,7 @@ final class ReplicaStorage {
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
     final Applier applier;
-    final LogAgent log;
+    final Stage log;
     final SnapshotStage snapshots;
     final ScrubStage scrub;
     final Inbox<BackupRead> backupReads;
@@ -112,6 +117,8 @@ final class ReplicaStorage {
         MemoryBounds memory = dependencies.bounds().memory();
         files = StateFiles.of(dependencies.disk(), settings.nodeFolder(), settings.nodeId());
         members = StoredMembers.open(settings, dependencies.disk(), files);
+        RefusalFile refusal = new RefusalFile(dependencies.disk(), settings.nodeFolder());
+        quarantine = new Quarantine(refusal.readForStart(settings.nodeId()), this::hasEmptyLog, wakeups.log);
         formats = new MemberFormats(settings.formatMax(), files.formats().read(), wakeups.log);
         store = new StateMachine(memory);
         dump = newDump();
@@ -142,7 +149,9 @@ final class ReplicaStorage {
                 replay.committedBytes());
 
         writtenSnapshots = new Inbox<>(SNAPSHOT_TASKS_MAX, wakeups.log);
-        log = newLogStage(events);
+        logAgent = newLogStage(events);
+        log = new QuarantineRecorder(
+                logAgent, quarantine, refusal, settings, recovery.incarnation(), this::isOnlyVoter);
         snapshots = newSnapshotStage(snapshotTasks);
         scrub = new ScrubStage(
                 new Scrub(dependencies.disk(), settings.nodeFolder(), this::repairMetadata),
@@ -155,7 +164,16 @@ final class ReplicaStorage {
 
     /** Returns a record of the peers that the log stage keeps on disk. */
     KnownPeers newKnownPeers() {
-        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats);
+        return new KnownPeers(storedPeers.get(), this::storePeers, storedPeers::get, formats, quarantine);
+    }
+
+    private boolean hasEmptyLog() {
+        return published.status.get().lastIndex() == 0;
+    }
+
+    /** Such a node would acknowledge writes without any connection. */
+    private boolean isOnlyVoter() {
+        return published.members.get().current().isQuorum(id -> id == settings.nodeId());
     }
 
     private void storePeers(List<KnownPeer> peers) {
@@ -304,7 +322,7 @@ final class ReplicaStorage {
             LOGGER.warn(
                     "Corrupt data: {}. The node repairs it from memory. Check the disk, which may be failing",
                     String.join("; ", problems));
-            log.repairNotes(files);
+            logAgent.repairNotes(files);
             wakeups.log.wake();
         }
     }
@@ -312,7 +330,7 @@ final class ReplicaStorage {
     private void repairMetadata(String problems) {
         LOGGER.warn(
                 "Corrupt data: {}. The node rewrites it from memory. Check the disk, which may be failing", problems);
-        log.repairMetadata();
+        logAgent.repairMetadata();
         wakeups.log.wake();
     }
 

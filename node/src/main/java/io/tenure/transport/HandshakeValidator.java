@@ -3,10 +3,13 @@ package io.tenure.transport;
 import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
+import io.tenure.cluster.Objection;
+import io.tenure.cluster.Quarantine;
 import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.storage.entry.Format;
 
 /** Validates handshakes on the peer and client ports. A refusal gives its reason, for the logs of both sides. */
@@ -25,13 +28,25 @@ public final class HandshakeValidator {
     public HelloReply validatePeer(Hello hello, Membership membership, int revisionBefore) {
         String otherCluster = wrongWithCluster(hello, membership);
         boolean isRemoved = otherCluster == null && membership.isRemoved(hello.getNodeId());
-        String wrong = otherCluster != null ? otherCluster : wrongWithMember(hello, membership, revisionBefore);
+        String wrong = otherCluster != null ? otherCluster : wrongWithMember(hello, membership);
+        Objection objection = wrong != null ? Objection.of(wrong) : null;
+        if (otherCluster == null && membership.isQuarantined()) {
+            objection = objectionToSelf(membership.known().quarantine());
+        } else if (wrong == null) {
+            objection = membership.objectionToProcess(hello, revisionBefore);
+        }
         return membership
-                .addTo(wrong == null ? accept() : refuse(wrong))
+                .addTo(objection == null ? accept() : refuse(objection.reason()).setPeerRefusal(objection.kind()))
                 .setRemoved(isRemoved)
                 .setFormatRead(Format.LATEST)
                 .setFormatAllowed(membership.known().formats().own())
                 .build();
+    }
+
+    /** Until the quarantine is on disk, the peer must still ban an old directory itself. */
+    private Objection objectionToSelf(Quarantine quarantine) {
+        String reason = "node " + self.nodeId() + " is refused until it rejoins; see its log";
+        return quarantine.isRecorded() ? new Objection(PeerRefusal.SELF_QUARANTINED, reason) : Objection.of(reason);
     }
 
     /** The answer to one who came to the clients' port. */
@@ -95,7 +110,7 @@ public final class HandshakeValidator {
         return otherMembers;
     }
 
-    private String wrongWithMember(Hello hello, Membership membership, int revisionBefore) {
+    private String wrongWithMember(Hello hello, Membership membership) {
         int from = hello.getNodeId();
         if (from == self.nodeId()) {
             return "node id " + from + " is this node's own; each node needs a different nodeId";
@@ -109,12 +124,7 @@ public final class HandshakeValidator {
         if (hello.getTargetNodeId() != self.nodeId()) {
             return "this is node " + self.nodeId() + ", not node " + hello.getTargetNodeId();
         }
-        return membership
-                .known()
-                .admit(
-                        new KnownPeer(from, hello.getIncarnation(), hello.getBootCount(), hello.getBootId()),
-                        hello.getRejoining(),
-                        revisionBefore);
+        return null;
     }
 
     private String wrongWithClient(Hello hello, String objection) {

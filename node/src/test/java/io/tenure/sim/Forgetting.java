@@ -1,8 +1,10 @@
 package io.tenure.sim;
 
 import io.tenure.server.cli.RejoinCommand;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -17,6 +19,7 @@ import java.util.regex.Pattern;
 final class Forgetting {
     private static final long MILLI = 1_000_000;
     private static final int NOBODY = -1;
+    private static final long SLOW_OPERATOR_NANOS = 1500 * MILLI;
     private static final Pattern INCARNATION = Pattern.compile("(?m)^incarnation (\\d+)$");
     private static final Pattern REJOINED = Pattern.compile("(?m)^rejoining false$");
     private static final Pattern BOOT_COUNT = Pattern.compile("(?m)^bootCount (\\d+)$");
@@ -49,6 +52,9 @@ final class Forgetting {
     private int forgetful = NOBODY;
     /** Whether its peers can't tell by its folder alone that it has forgotten. */
     private boolean isUnnoticed;
+
+    /** The peers that know of a later boot than the old copy has; empty unless some peers may not know. */
+    private List<Integer> witnesses = List.of();
 
     private boolean operatorIsCalled;
     private boolean isBeingMade;
@@ -165,12 +171,48 @@ final class Forgetting {
         isUnnoticed = true;
     }
 
+    /**
+     * A node loses power and gets an old copy back, if at least one peer can tell. Its operator is slow, and restarts it as it is.
+     *
+     * @return whether that has happened
+     */
+    boolean putBack(int id, Map<String, byte[]> copy, long downNanos) {
+        SimNode node = world.nodes().get(id);
+        List<Integer> knowing = world.inService().stream()
+                .filter(other ->
+                        knows(world.nodes().get(other), node, number(INCARNATION, copy), number(BOOT_COUNT, copy) + 1))
+                .toList();
+        if (knowing.isEmpty() || mayLeadAlone(node)) {
+            return false;
+        }
+        lose(
+                node,
+                copy,
+                Stage.UNAWARE,
+                downNanos,
+                "gets an old copy of its directory back, as nodes " + knowing + " can tell");
+        witnesses = knowing;
+        return true;
+    }
+
+    /** The manual promises nothing for an old copy that meets an uninformed peer before it has recorded a refusal. */
+    boolean mayMeet(int one, int other) {
+        boolean isCopy = !witnesses.isEmpty() && (isUnaware(one) || isUnaware(other));
+        return !isCopy || witnesses.contains(one) || witnesses.contains(other) || hasRecordedRefusal(forgetful);
+    }
+
+    boolean hasRecordedRefusal(int id) {
+        SimNode node = world.nodes().get(id);
+        return node.disk.durableContent(node.folder + '/' + RefusalFile.NAME) != null;
+    }
+
     private void lose(SimNode node, Map<String, byte[]> copy, Stage next, long downNanos, String what) {
         forgetful = node.id;
         stage = Stage.NONE;
         world.crash(node.id, true, downNanos);
         times++;
         isUnnoticed = false;
+        witnesses = List.of();
         operatorIsCalled = false;
         if (next == Stage.REJOINING && node.logStart()[0] == 0) {
             world.witness().forgotVotes(node);
@@ -197,14 +239,21 @@ final class Forgetting {
             if (other == node || other.presence != SimNode.Presence.IN_SERVICE) {
                 continue;
             }
-            for (String name : new String[] {"metadata.txt", "metadata.copy.txt"}) {
-                byte[] content = other.disk.durableContent(other.folder + '/' + name);
-                String text = content == null ? "" : new String(content, StandardCharsets.UTF_8);
-                Matcher peer = Pattern.compile("(?m)^peer " + node.id + " " + incarnation + " (\\d+) ")
-                        .matcher(text);
-                if (!peer.find() || Long.parseLong(peer.group(1)) < bootCount) {
-                    return false;
-                }
+            if (!knows(other, node, incarnation, bootCount)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean knows(SimNode other, SimNode node, long incarnation, long bootCount) {
+        for (String name : new String[] {"metadata.txt", "metadata.copy.txt"}) {
+            byte[] content = other.disk.durableContent(other.folder + '/' + name);
+            String text = content == null ? "" : new String(content, StandardCharsets.UTF_8);
+            Matcher peer = Pattern.compile("(?m)^peer " + node.id + " " + incarnation + " (\\d+) ")
+                    .matcher(text);
+            if (!peer.find() || Long.parseLong(peer.group(1)) < bootCount) {
+                return false;
             }
         }
         return true;
@@ -233,7 +282,8 @@ final class Forgetting {
         tell("refused: " + objection);
         if (!operatorIsCalled) {
             operatorIsCalled = true;
-            world.timeline().in(random.nextLong(200 * MILLI), this::takeOut);
+            world.timeline()
+                    .in(random.nextLong(200 * MILLI) + (witnesses.isEmpty() ? 0 : SLOW_OPERATOR_NANOS), this::takeOut);
         }
     }
 
@@ -249,6 +299,7 @@ final class Forgetting {
 
     private void takeOut() {
         if (stage == Stage.UNAWARE) {
+            witnesses = List.of();
             long down = random.nextLong(100 * MILLI);
             if (world.process(forgetful) != null) {
                 world.crash(forgetful, false, down);
@@ -258,9 +309,9 @@ final class Forgetting {
         }
     }
 
-    /** A process has ended. Nobody starts one twice out of an old copy: its operator has seen by now what it is. */
+    /** A process has ended. Nobody starts one twice out of an old copy that has not recorded a refusal. */
     void onCrash(int node, long downNanos) {
-        if (isUnaware(node)) {
+        if (isUnaware(node) && (witnesses.isEmpty() || !hasRecordedRefusal(node))) {
             stage = Stage.IN_REPAIR;
             world.timeline().in(downNanos, this::rejoin);
         }

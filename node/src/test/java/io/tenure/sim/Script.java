@@ -176,6 +176,16 @@ enum Script {
     OLD_COPY_OF_THE_SAME_LIFE(
             () -> Scenario.calm(3, 300, "keyBytesMax: 64, valueBytesMax: 2048, batchBytesMax: 1KiB"),
             ForgettingScripts::oldCopy),
+    /** A refusal holds towards all peers, and after a restart. */
+    REFUSED_COPY_MEETS_UNINFORMED_PEER(
+            () -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::refusedCopyMeetsUninformedPeer),
+    /** Clones exit, and cost no member its place. */
+    CLONES_OF_TWO_MEMBERS(() -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::clonesOfTwoMembers),
+    /** Only the process at a member's address can get that member banned. */
+    OLD_CLONE_OF_AN_ABSENT_MEMBER(() -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::oldCloneOfAnAbsentMember),
+    /** One peer with outdated records cannot take a member out. */
+    OLD_COPY_ACCUSES_HEALTHY_MEMBER(
+            () -> Scenario.calm(3, 300, Scenario.SMALL), CopyScripts::oldCopyAccusesHealthyMember),
 
     /** Who repairs itself is answered first by a member that holds another entry there, which was never committed. */
     REPAIR_FROM_A_STALE_PEER(() -> Scenario.calm(3, 100, Scenario.SMALL), RepairScripts::stalePeer),

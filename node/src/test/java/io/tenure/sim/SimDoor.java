@@ -12,6 +12,7 @@ import io.tenure.raft.Input;
 import io.tenure.raft.MemberView;
 import io.tenure.transport.HandshakeValidator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +28,11 @@ final class SimDoor {
 
     /** These refusals end once both nodes know the same configuration. */
     private static final List<String> PASSING = List.of(
-            " is not a member", " has been removed", " in its settings, but ", "as soon as this node has recorded");
+            " is not a member",
+            " has been removed",
+            " in its settings, but ",
+            "as soon as this node has recorded",
+            "will be accepted once it has responded");
 
     private final World world;
     private final SimProcess process;
@@ -40,6 +45,9 @@ final class SimDoor {
     /** The lives of other nodes whose connections to this one were accepted, or refused for good. */
     private final Map<SimDoor, Boolean> admitted = new HashMap<>();
 
+    /** The peers to which this node wants a new connection, to see which process responds. */
+    private final Set<Integer> unconfirmed = new HashSet<>();
+
     private Set<Integer> peers;
     private boolean open = true;
 
@@ -49,17 +57,21 @@ final class SimDoor {
         this.process = process;
         this.node = process.node();
         this.self = self;
-        Settings settings = node.settings;
-        membership = new Membership(
+        membership = membershipOf(node.settings, self, known);
+        known.processes().onUnconfirmed(unconfirmed::add);
+        validator = new HandshakeValidator(self);
+        peers = membership.peers();
+        membership.onChange(this::updateConnections);
+        node.incarnation = self.incarnation();
+    }
+
+    static Membership membershipOf(Settings settings, NodeIdentity self, KnownPeers known) {
+        return new Membership(
                 self,
                 settings.addresses(Settings.Member::peer),
                 known,
                 settings.memberIds(),
                 settings.source().fileName());
-        validator = new HandshakeValidator(self);
-        peers = membership.peers();
-        membership.onChange(this::updateConnections);
-        node.incarnation = self.incarnation();
     }
 
     int nodeId() {
@@ -88,9 +100,15 @@ final class SimDoor {
     }
 
     private void updateConnections() {
+        if (membership.isQuarantined() && !isUnaware()) {
+            throw new Violation(
+                    "HealthyNodeStays",
+                    node + " has all its data, but "
+                            + membership.known().quarantine().cause().orElseThrow());
+        }
         Set<Integer> before = peers;
         peers = membership.peers();
-        admitted.keySet().removeIf(other -> membership.isRemoved(other.nodeId()));
+        admitted.keySet().removeIf(other -> membership.isRemoved(other.nodeId()) || membership.isQuarantined());
         for (int peer : before) {
             if (!dials(peer) && world.process(peer) != null) {
                 world.process(peer).door().admitted.remove(this);
@@ -125,13 +143,38 @@ final class SimDoor {
         if (!from.open) {
             return !isUnaware() && !from.isUnaware() && dials(from.nodeId());
         }
-        return from.dials(node.id) && shakeHands(from);
+        return from.dials(node.id) && world.forgetting().mayMeet(node.id, from.nodeId()) && shakeHands(from);
+    }
+
+    /** A node connects to this one, and learns from the response. */
+    HelloReply respondTo(Membership caller) {
+        int revisionBefore = caller.known().revision();
+        HelloReply reply = validator.validatePeer(
+                hello(caller, node.id), membership, membership.known().revision());
+        caller.onDialed(node.id, reply, revisionBefore);
+        return reply;
+    }
+
+    /** Connects to the peer's address if a handshake has asked for that, and returns whether it has. */
+    boolean connectBack(int peer, boolean isReachable) {
+        if (!unconfirmed.remove(peer) || !dials(peer)) {
+            return false;
+        }
+        if (isReachable) {
+            world.process(peer).door().respondTo(membership);
+        } else {
+            membership.onDialed(peer, null, membership.known().revision());
+        }
+        return true;
     }
 
     private boolean shakeHands(SimDoor from) {
-        Hello hello = from.helloTo(node.id);
-        HelloReply reply =
-                validator.validatePeer(hello, membership, membership.known().revision());
+        Hello hello = hello(from.membership, node.id);
+        HelloReply reply = respondTo(from.membership);
+        // A frame stands for a connection that may have been made before a link was cut.
+        if (connectBack(from.nodeId(), true) && from.dials(node.id)) {
+            reply = respondTo(from.membership);
+        }
         String objection = reply.getReason();
         if (reply.getAccepted()) {
             membership.known().formats().onHandshake(from.nodeId(), hello.getFormatAllowed());
@@ -155,7 +198,8 @@ final class SimDoor {
         return objection == null;
     }
 
-    private Hello helloTo(int peer) {
+    private static Hello hello(Membership membership, int peer) {
+        NodeIdentity self = membership.self();
         return membership
                 .addTo(Hello.newBuilder())
                 .setProtocolVersion(ProtocolVersion.CURRENT)

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Simulate {
     private static final String USAGE =
-            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1]"
+            "usage: sim.sh [--seeds N] [--from SEED] [--nodes N] [--threads N] [--keep-going 1] [--copies 1] | --seed SEED [--nodes N] [--lines N] [--messages 1] [--beyond-bound 1 | --copies 1]"
                     + " | --script NAME [--lines N] [--messages 1]";
     private static final int STORY_LINES = 120;
     /** A run that is cut short has told how far it came. */
@@ -34,6 +34,7 @@ public final class Simulate {
     private boolean messages;
     private boolean beyondBound;
     private boolean keepsGoing;
+    private boolean withCopies;
 
     private Simulate() {}
 
@@ -73,10 +74,14 @@ public final class Simulate {
                 case "--threads" -> threads = (int) value;
                 case "--lines" -> lines = (int) value;
                 case "--messages" -> messages = value != 0;
+                case "--copies" -> withCopies = value != 0;
                 case "--keep-going" -> keepsGoing = value != 0;
                 case "--beyond-bound" -> beyondBound = value != 0;
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
+        }
+        if (withCopies && beyondBound) {
+            throw new IllegalArgumentException("--copies and --beyond-bound cannot be combined");
         }
     }
 
@@ -94,6 +99,9 @@ public final class Simulate {
     }
 
     private Simulation.Result run(long seed, Story story) {
+        if (withCopies) {
+            return Simulation.runWithCopies(seed, nodes, story);
+        }
         return beyondBound ? Simulation.runBeyondClockBound(seed, nodes, story) : Simulation.run(seed, nodes, story);
     }
 
@@ -124,7 +132,9 @@ public final class Simulate {
         if (bad == null) {
             return 0;
         }
-        String option = (nodes > 0 ? " --nodes " + nodes : "") + (beyondBound ? " --beyond-bound 1" : "");
+        String option = (nodes > 0 ? " --nodes " + nodes : "")
+                + (beyondBound ? " --beyond-bound 1" : "")
+                + (withCopies ? " --copies 1" : "");
         if (lines > 0) {
             out.println(run(bad.seed(), story()).story());
         }
@@ -179,6 +189,7 @@ public final class Simulate {
         private long foundRunning;
         private Forgetting.Tally forgotten = new Forgetting.Tally(0, 0, 0);
         private final Map<Operators.Deed, Long> changes = new EnumMap<>(Operators.Deed.class);
+        private Copies.Tally copies = new Copies.Tally(0, 0, 0);
         private long runsWithChanges;
         private long bytesLost;
         private long events;
@@ -207,6 +218,7 @@ public final class Simulate {
             repairs += report.repairs();
             foundRunning += report.foundRunning();
             forgotten = forgotten.plus(report.forgotten());
+            copies = copies.plus(report.copies());
             report.changes().forEach((deed, count) -> changes.merge(deed, count, Long::sum));
             runsWithChanges += report.changes().containsKey(Operators.Deed.FROM_FORMAT_1)
                             || report.changes().containsKey(Operators.Deed.FROM_FORMAT_2)
@@ -225,7 +237,7 @@ public final class Simulate {
                     "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
-                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %d bytes lost,"
+                            + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %d bytes lost,"
                             + " members changed in %d seeds %s,"
                             + " led again after %d ms at the latest, slowest recovery %d ms, %d events, %.1f s, stories %016x",
                     runs,
@@ -248,6 +260,7 @@ public final class Simulate {
                     repairs,
                     foundRunning,
                     forgotten,
+                    copies,
                     bytesLost,
                     runsWithChanges,
                     changes,

@@ -31,6 +31,16 @@ final class Simulation {
         });
     }
 
+    /** Runs one seed in which operators also start clones of members, and put old copies of data directories back. */
+    static Result runWithCopies(long seed, int nodes, Story story) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return judge(seed, story, () -> {
+            World world = new World(new Scenario(seed, nodes, random.split()), random, story);
+            world.copies().begin();
+            return world.run(TROUBLE_NANOS);
+        });
+    }
+
     /** Runs one seed with clocks that break the bound which nodes are told: leases then prove nothing. */
     static Result runBeyondClockBound(long seed, int nodes, Story story) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -41,6 +41,7 @@ final class World {
     private final Role[] roles;
     private final Rot rot;
     private final Forgetting forgetting;
+    private final Copies copies;
     private final SimPost post;
     private final Operators operators;
 
@@ -77,6 +78,7 @@ final class World {
                 scenario.isClockStopping(),
                 1 + scenario.clockDriftReal);
         forgetting = new Forgetting(this, random.split());
+        copies = new Copies(this, new SplittableRandom(scenario.seed ^ 0x434f_5059));
         post = new SimPost(this, new SplittableRandom(scenario.seed ^ 0x5045_4552));
         for (int id = 0; id < scenario.clients; id++) {
             clients.add(new SimClient(this, id, random.split()));
@@ -181,6 +183,7 @@ final class World {
                 repairs,
                 rot.foundRunning(),
                 forgetting.tally(),
+                copies.tally(),
                 operators.tally(),
                 lost,
                 ledNanos,
@@ -241,6 +244,10 @@ final class World {
     /** The process of a node, or null. */
     SimProcess process(int node) {
         return processes[node];
+    }
+
+    Copies copies() {
+        return copies;
     }
 
     Forgetting forgetting() {

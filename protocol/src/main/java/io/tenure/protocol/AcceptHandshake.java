@@ -70,7 +70,7 @@ public final class AcceptHandshake extends ChannelInboundHandlerAdapter {
             // It may quote what the other side said.
             String reason = OneLine.of(reply.getReason(), Limits.REASON_CHARS_MAX);
             ctx.writeAndFlush(reply.toBuilder().setReason(reason).build()).addListener(ChannelFutureListener.CLOSE);
-            ctx.fireUserEventTriggered(new HandshakeEvent.Refused(reason));
+            ctx.fireUserEventTriggered(new HandshakeEvent.Refused(reason, reply));
             return;
         }
         ctx.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

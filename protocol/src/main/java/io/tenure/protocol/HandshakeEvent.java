@@ -12,7 +12,7 @@ public sealed interface HandshakeEvent {
     record Welcomed(HelloReply reply) implements HandshakeEvent {}
 
     /** This side refused the other, or was refused; the connection closes. {@code reason} is a sentence for the log.
-     * {@code reply} is what the accepting side answered to this side; null if there is no such answer. */
+     * {@code reply} is what the accepting side answered; null if there is no such answer. */
     record Refused(String reason, HelloReply reply) implements HandshakeEvent {
         public Refused(String reason) {
             this(reason, null);

@@ -118,7 +118,7 @@ class HandshakeTest {
         send(channel, HELLO);
 
         assertThat(channel.<HelloReply>readOutbound()).isEqualTo(refusal);
-        assertThat(events).containsExactly(new HandshakeEvent.Refused("unknown node"));
+        assertThat(events).containsExactly(new HandshakeEvent.Refused("unknown node", refusal));
         assertThat(channel.isOpen()).isFalse();
     }
 

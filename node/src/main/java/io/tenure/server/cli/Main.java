@@ -16,6 +16,7 @@ import io.tenure.server.demo.DemoException;
 import io.tenure.server.join.JoinException;
 import io.tenure.server.warmup.JitWarmup;
 import io.tenure.storage.disk.FileDisk;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import io.tenure.storage.wal.JournalFailure;
 import java.io.IOException;
@@ -173,6 +174,7 @@ final class Main implements Callable<Integer> {
     /** Compares the settings with the data directory, loads the certificates, and prints the settings. Returns the exit code. */
     int check(Settings settings, String file) {
         StoredMembers.read(settings, new FileDisk());
+        new RefusalFile(new FileDisk(), settings.nodeFolder()).readForStart(settings.nodeId());
         PrintWriter out = spec.commandLine().getOut();
         try (NodeSecurity security = new NodeSecurity(settings)) {
             out.println(file + " is valid");

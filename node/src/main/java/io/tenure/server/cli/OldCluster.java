@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** Asks the nodes of a cluster whether it really needs {@code tenure recover}. Each refusal is a {@link StorageException}. */
 final class OldCluster {
@@ -37,7 +38,7 @@ final class OldCluster {
     }
 
     /** Refuses if the cluster has a leader, or would have a majority with the survivor, which was stopped for this command. */
-    void requireLostMajority(List<HostPort> given, List<HostPort> inLog) {
+    void requireLostMajority(List<HostPort> given, List<HostPort> inLog, boolean survivorVotes) {
         for (HostPort address : given) {
             probe(address).ifPresent(status -> onRunning(address, status));
         }
@@ -46,9 +47,10 @@ final class OldCluster {
                 probeFormerAddress(address).ifPresent(status -> onRunning(address, status));
             }
         }
-        if (running.values().stream()
-                .anyMatch(status ->
-                        hasMajority(status, MemberRole.INCOMING) && hasMajority(status, MemberRole.OUTGOING))) {
+        IntPredicate votes = id -> id == survivor.nodeId()
+                ? survivorVotes
+                : running.containsKey(id) && !RejoinSafety.hasNoVote(running.get(id));
+        if (running.values().stream().anyMatch(status -> isQuorum(status, votes))) {
             throw new StorageException(
                     "node " + survivor.nodeId() + " and the running nodes " + running.keySet()
                             + " are a majority, so the old cluster needs no recovery. Start node " + survivor.nodeId()
@@ -79,16 +81,17 @@ final class OldCluster {
         out.println(address + " is running without a leader. Stop it before you start the new cluster.");
     }
 
-    /** Whether the survivor and the running nodes are a majority of one half of the voters that this node knows. */
-    private boolean hasMajority(NodeStatus status, MemberRole onlyInThisHalf) {
+    /** Whether these nodes are a majority of the voters that a node reports, and of both halves during a change. */
+    static boolean isQuorum(NodeStatus status, IntPredicate votes) {
+        return hasMajority(status, MemberRole.INCOMING, votes) && hasMajority(status, MemberRole.OUTGOING, votes);
+    }
+
+    private static boolean hasMajority(NodeStatus status, MemberRole onlyInThisHalf, IntPredicate votes) {
         List<Integer> half = status.getMembersList().stream()
                 .filter(member -> member.getRole() == MemberRole.VOTER || member.getRole() == onlyInThisHalf)
                 .map(io.tenure.protocol.proto.Member::getNodeId)
                 .toList();
-        return half.stream()
-                        .filter(id -> id == survivor.nodeId() || running.containsKey(id))
-                        .count()
-                > half.size() / 2;
+        return half.stream().filter(votes::test).count() > half.size() / 2;
     }
 
     /** Refuses if a running node has committed entries that the survivor lacks. */

@@ -15,6 +15,7 @@ import io.tenure.storage.wal.Rejoin;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import picocli.CommandLine;
@@ -32,7 +33,8 @@ import picocli.CommandLine.Spec;
                     + " was lost, corrupted beyond repair, or replaced by an old copy.",
             "The old data directory is kept under another name. When you start the"
                     + " node, it fetches all data from the leader. It votes again once it"
-                    + " has caught up and every other member has responded to it."
+                    + " has caught up and every other member has responded to it.",
+            "The command first asks the other members, and refuses to discard an intact directory that the majority needs."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
@@ -46,6 +48,11 @@ public final class RejoinCommand implements Callable<Integer> {
 
     @Option(names = "--conf", paramLabel = "FILE", required = true, description = "The node's settings file (YAML).")
     private String conf;
+
+    @Option(
+            names = "--force",
+            description = "Do not ask the other members whether they have a majority without this node.")
+    private boolean isForced;
 
     RejoinCommand(Disk disk, RandomGenerator random) {
         this.disk = disk;
@@ -78,8 +85,10 @@ public final class RejoinCommand implements Callable<Integer> {
                                             : ""));
         }
         String folder = settings.nodeFolder();
+        List<String> warnings = isForced ? List.of() : new RejoinSafety(settings, disk, members).check();
         String old = begin(disk, settings, random, SettingsTiming.LEASE_MILLIS_MAX);
         PrintWriter out = spec.commandLine().getOut();
+        warnings.forEach(warning -> out.println("Warning: " + warning + "."));
         out.println("Node " + settings.nodeId() + " of cluster " + settings.clusterId()
                 + " will rejoin with an empty data directory: " + FileNames.inFull(folder));
         out.println(

@@ -16,6 +16,7 @@ import io.tenure.server.NodeSecurity;
 import io.tenure.server.join.Joiner;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.ConfigurationFile;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -196,7 +197,11 @@ final class RestoreCommands {
                     restore.requireNewClusterId(survivor.identity().clusterId());
                     requireCaughtUp(survivor);
                     OldCluster old = new OldCluster(survivor.identity(), dialer, out);
-                    old.requireLostMajority(addresses, addressesOfMembers());
+                    boolean isRefused = new RefusalFile(disk, from).read().isPresent();
+                    old.requireLostMajority(addresses, addressesOfMembers(), !isRefused && !survivor.isRejoining());
+                    if (isRefused) {
+                        out.println("Warning: " + VerifyCommand.REFUSED_NOTE + ".");
+                    }
                     return restore.run(() -> load(survivor, old, memory, out), new SecureRandom());
                 }
             } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.ConfigurationFile;
 import io.tenure.storage.format.CorruptionException;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import io.tenure.storage.wal.JournalCheck;
@@ -31,6 +32,9 @@ import picocli.CommandLine.Spec;
         versionProvider = Main.Version.class,
         sortOptions = false)
 final class VerifyCommand implements Callable<Integer> {
+    static final String REFUSED_NOTE =
+            "a peer has refused this directory as outdated or as a copy, so it may lack acknowledged writes";
+
     private final Disk disk;
 
     @Spec
@@ -104,6 +108,9 @@ final class VerifyCommand implements Callable<Integer> {
         }
         if (!report.isDamaged() && ConfigurationFile.read(disk, path).isRemoved()) {
             out.println("note: this node was removed from the cluster, so it lacks all later writes");
+        }
+        if (new RefusalFile(disk, path).read().isPresent()) {
+            out.println("note: " + REFUSED_NOTE);
         }
         report.notes().forEach(note -> out.println("note: " + note));
         report.problems().forEach(problem -> out.println("corrupt: " + problem));

@@ -61,6 +61,7 @@ public final class LogDirectory {
             CONFIGURATION + TEMPORARY,
             FORMATS + TEMPORARY,
             TIME + TEMPORARY,
+            RefusalFile.NAME + TEMPORARY,
             REPAIR_LINES,
             REPAIR_RECORDS,
             SnapshotWriter.TEMPORARY,

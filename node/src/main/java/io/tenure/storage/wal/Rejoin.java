@@ -10,6 +10,7 @@ import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.format.LogDirectory;
 import io.tenure.storage.format.Metadata;
 import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.RefusalFile;
 import io.tenure.storage.format.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -109,7 +110,7 @@ public final class Rejoin {
         disk.forceFolder(folder);
         new MetadataFiles(disk, folder).write(newMetadata(random));
         for (String name : disk.list(folder)) {
-            if (LogDirectory.isOfLog(name) || name.startsWith("snapshot.")) {
+            if (LogDirectory.isOfLog(name) || name.startsWith("snapshot.") || name.equals(RefusalFile.NAME)) {
                 disk.rename(folder + '/' + name, old + '/' + name);
             }
         }

@@ -21,7 +21,9 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.SocketErrors;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
+import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Input;
 import io.tenure.storage.entry.Format;
 import io.tenure.transport.HandshakeValidator;
@@ -45,6 +47,9 @@ final class PeerLink {
     private static final int BACKOFF_DOUBLINGS_MAX = 16;
     /** So many in a row take some seconds; a new folder is refused for as long as it takes to note it. */
     static final int REFUSALS_LASTING = 8;
+
+    /** After each start, a peer refuses about one handshake while it connects back. That is no problem to report. */
+    private static final int UNCONFIRMED_TIMES_MAX = 4;
 
     private final int peer;
     private final Network network;
@@ -84,7 +89,15 @@ final class PeerLink {
     private Future<?> retry;
     private boolean attempting;
     private boolean closed;
+    private int unconfirmedTimes;
     private int failures;
+
+    /** Selects the address of the next attempt. */
+    private int addressTurn;
+
+    /** Whether this node has closed the connection, to see which process responds to a new one. */
+    private boolean isConfirming;
+
     private RedisAddresses redis = RedisAddresses.NONE;
     private long upSinceNanos;
     /** Whether the link is lost, and it is not known yet whether the peer's process is gone. */
@@ -225,6 +238,13 @@ final class PeerLink {
         }
     }
 
+    /** Connects again at once, to the same address if a connection is established. */
+    void confirmProcess() {
+        isConfirming = established != null;
+        disconnect();
+        reconnectNow();
+    }
+
     /** Closes the connection; a new one is made if the peer is admitted then. */
     void disconnect() {
         if (established != null) {
@@ -254,12 +274,12 @@ final class PeerLink {
         }
         attempting = true;
         List<HostPort> addresses = membership.addressesOf(peer);
-        address = addresses.get(failures % addresses.size());
+        address = addresses.get(addressTurn % addresses.size());
         if (NetUtil.isValidIpV4Address(address.host()) || NetUtil.isValidIpV6Address(address.host())) {
             connect(address.resolve());
             return;
         }
-        int attempt = failures / addresses.size();
+        int attempt = addressTurn / addresses.size();
         HostPort named = address;
         network.resolver().execute(() -> {
             InetSocketAddress resolved = named.resolve(attempt);
@@ -299,7 +319,7 @@ final class PeerLink {
                 PeerFrame.parser(),
                 0,
                 reply -> validator.wrongWithReply(reply, peer, membership, revisionBefore));
-        channel.pipeline().addLast(decoder, encoder, handshake, new Outbound());
+        channel.pipeline().addLast(decoder, encoder, handshake, new Outbound(revisionBefore));
     }
 
     private void tellIfGone(Throwable cause) {
@@ -332,6 +352,7 @@ final class PeerLink {
         attempting = false;
         connecting = null;
         failures = 0;
+        unconfirmedTimes = 0;
         problems.clear();
         refusal = "";
         if (closed) {
@@ -352,7 +373,14 @@ final class PeerLink {
         established = null;
         publications.onLinkLost(peer);
         if (!closed) {
-            LOGGER.warn("lost the connection to node {} at {}: {}", peer, address, problem);
+            if (isConfirming) {
+                LOGGER.info(
+                        "a new process has connected as node {}; checking which process responds at {}", peer, address);
+            } else {
+                LOGGER.warn("lost the connection to node {} at {}: {}", peer, address, problem);
+                addressTurn = 0;
+            }
+            isConfirming = false;
             linkEvents.accept(new Input.LinkLost(peer));
             asksWhetherGone = true;
             // At once, as whether somebody listens there tells a dead process from a broken link.
@@ -366,7 +394,17 @@ final class PeerLink {
     }
 
     private void failed(String problem) {
+        membership.known().processes().onNoResponse(peer);
         failed(problem, false);
+    }
+
+    private void awaitConfirmation() {
+        attempting = false;
+        connecting = null;
+        failures = unconfirmedTimes++;
+        if (!closed) {
+            retryLater();
+        }
     }
 
     private void failed(String problem, boolean refused) {
@@ -375,6 +413,7 @@ final class PeerLink {
         if (closed) {
             return;
         }
+        addressTurn++;
         // Once for each problem, not for each attempt.
         int problemTimes = problems.merge(
                         address,
@@ -413,13 +452,22 @@ final class PeerLink {
 
     /** One connection, from its handshake on. */
     private final class Outbound extends ChannelInboundHandlerAdapter {
+        private final int revisionBefore;
         private boolean up;
         private String problem = "the other side closed it";
         private boolean refused;
 
+        /** Null unless the handshake has failed after a response. */
+        private HelloReply reply;
+
+        Outbound(int revisionBefore) {
+            this.revisionBefore = revisionBefore;
+        }
+
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof HandshakeEvent.Welcomed welcome) {
+                membership.onDialed(peer, welcome.reply(), revisionBefore);
                 redis = RedisAddresses.of(welcome.reply());
                 capabilities = Capabilities.of(welcome.reply());
                 formatRead = Math.max(Format.FIRST, welcome.reply().getFormatRead());
@@ -429,6 +477,8 @@ final class PeerLink {
             } else if (event instanceof HandshakeEvent.Refused refusal) {
                 problem = refusal.reason();
                 refused = true;
+                reply = refusal.reply();
+                membership.onDialed(peer, reply, revisionBefore);
                 if (refusal.reply() != null && membership.provesRemoval(refusal.reply())) {
                     linkEvents.accept(new Input.Removed());
                 }
@@ -439,6 +489,12 @@ final class PeerLink {
         public void channelInactive(ChannelHandlerContext ctx) {
             if (up) {
                 broke(problem);
+            } else if (reply == null) {
+                membership.onDialed(peer, null, revisionBefore);
+                failed(problem, refused);
+            } else if (reply.getPeerRefusal() == PeerRefusal.UNCONFIRMED_PROCESS
+                    && unconfirmedTimes < UNCONFIRMED_TIMES_MAX) {
+                awaitConfirmation();
             } else {
                 failed(problem, refused);
             }

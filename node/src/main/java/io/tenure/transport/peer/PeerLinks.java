@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one outgoing connection to each peer, which carries all messages to that peer, including replies. A message
@@ -29,6 +31,8 @@ import java.util.random.RandomGenerator;
  * at once; otherwise it passes all messages of the turn to the event loop in one task.
  */
 public final class PeerLinks implements PeerSender {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerLinks.class);
+
     private final EventLoop loop;
     private final PeerCodec codec;
     private final KnownPeers known;
@@ -39,10 +43,11 @@ public final class PeerLinks implements PeerSender {
     /** The event loop replaces the map, and never changes it. */
     private volatile SortedMap<Integer, PeerLink> links = new TreeMap<>();
 
-    /** Only the event loop uses these two. */
+    /** Only the event loop uses these three. */
     private boolean isOpen;
 
     private boolean isClosed;
+    private boolean hasLoggedQuarantine;
 
     /** What a turn sent to one peer. */
     private record Outgoing(PeerLink link, List<PeerFrame> frames, int bytes) {}
@@ -67,6 +72,8 @@ public final class PeerLinks implements PeerSender {
         newLink = peer -> new PeerLink(peer, network, membership, limits, jitter, encoder, linkEvents, publications);
         this.known = membership.known();
         known.onShutOut(peer -> Optional.ofNullable(links.get(peer)).ifPresent(PeerLink::disconnect));
+        known.processes()
+                .onUnconfirmed(peer -> Optional.ofNullable(links.get(peer)).ifPresent(PeerLink::confirmProcess));
         membership.onChange(this::updateLinks);
         updateLinks();
     }
@@ -74,6 +81,15 @@ public final class PeerLinks implements PeerSender {
     private void updateLinks() {
         if (isClosed) {
             return;
+        }
+        if (membership.isQuarantined() && !hasLoggedQuarantine) {
+            hasLoggedQuarantine = true;
+            LOGGER.error(
+                    "{}",
+                    known.quarantine()
+                            .cause()
+                            .orElseThrow()
+                            .describe(membership.self().nodeId()));
         }
         SortedMap<Integer, PeerLink> before = links;
         SortedMap<Integer, PeerLink> next = new TreeMap<>();

@@ -20,6 +20,7 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.proto.PeerFrame;
+import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Configuration;
 import io.tenure.security.Identity;
 import io.tenure.transport.ChannelSecurity;
@@ -87,7 +88,7 @@ public final class PeerServer {
         // A removed node connects again, and so learns that it was removed.
         membership.onChange(() -> {
             Map.copyOf(newest).forEach((peer, channel) -> {
-                if (membership.isRemoved(peer)) {
+                if (membership.isRemoved(peer) || membership.isQuarantined()) {
                     close(channel);
                 }
             });
@@ -205,7 +206,7 @@ public final class PeerServer {
                 receiver = publications.onAccepted(from);
                 membership.onAdmitted(accepted.hello());
                 connected.accept(from);
-            } else if (event instanceof HandshakeEvent.Refused refused) {
+            } else if (event instanceof HandshakeEvent.Refused refused && !isRoutine(refused.reply())) {
                 log.warn("refused a peer from {}: {}", ctx.channel().remoteAddress(), refused.reason());
             }
         }
@@ -248,6 +249,11 @@ public final class PeerServer {
             }
             close(ctx.channel());
         }
+    }
+
+    /** Every start of a peer causes such a refusal. If it lasts, the outgoing link logs why it cannot connect. */
+    private static boolean isRoutine(HelloReply refusal) {
+        return refusal != null && refusal.getPeerRefusal() == PeerRefusal.UNCONFIRMED_PROCESS;
     }
 
     private static Object remote(ChannelHandlerContext ctx) {

@@ -6,11 +6,13 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.format.DirectoryIdentity;
 import io.tenure.storage.wal.Journal;
 import io.tenure.storage.wal.JournalLimits;
+import io.tenure.transport.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,15 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code node.jar rejoin}, which asks nothing, and says what it did. */
+/** {@code node.jar rejoin} while no other member is running. */
 final class RejoinCommandTest {
     private static final String THREE = """
             nodeId: 0
             clusterId: test
             members:
               - {id: 0, peer: 'localhost:7100', client: 'localhost:7200'}
-              - {id: 1, peer: 'localhost:7101', client: 'localhost:7201'}
-              - {id: 2, peer: 'localhost:7102', client: 'localhost:7202'}
+              - {id: 1, peer: 'localhost:7101', client: 'localhost:%d'}
+              - {id: 2, peer: 'localhost:7102', client: 'localhost:%d'}
             dataDir: 'DATA'
             """;
 
@@ -43,7 +45,11 @@ final class RejoinCommandTest {
     void writeSettings() throws IOException {
         conf = folder.resolve("node0.yaml");
         data = folder.resolve("data/logs_node_0");
-        Files.writeString(conf, THREE.replace("DATA", folder.resolve("data").toString()));
+        List<Integer> ports = FreePorts.find(2);
+        Files.writeString(
+                conf,
+                THREE.formatted(ports.get(0), ports.get(1))
+                        .replace("DATA", folder.resolve("data").toString()));
     }
 
     @Test
@@ -55,6 +61,7 @@ final class RejoinCommandTest {
                 .contains(
                         "Node 0 of cluster test will rejoin with an empty data directory: " + data + "\n",
                         "The previous data directory is kept as " + data + ".old-1\n",
+                        "Warning: node 1 does not respond at localhost:",
                         "10 s have passed",
                         "\"has rejoined\"");
         assertThat(folder.resolve("data/logs_node_0.old-1/metadata.txt")).exists();

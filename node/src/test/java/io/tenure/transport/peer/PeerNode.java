@@ -3,6 +3,7 @@ package io.tenure.transport.peer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenure.cluster.KnownPeer;
 import io.tenure.cluster.KnownPeers;
 import io.tenure.cluster.Membership;
 import io.tenure.cluster.NodeIdentity;
@@ -35,6 +36,7 @@ public final class PeerNode implements AutoCloseable {
     final PeerServer server;
     final PeerLinks links;
     final PeerInbox inbox;
+    private final KnownPeers known = new KnownPeers(List.of(), changed -> {}, Format.LATEST);
     final BlockingQueue<Input.Receive> received = new LinkedBlockingQueue<>();
     final List<Integer> up = new CopyOnWriteArrayList<>();
     final List<Integer> gone = new CopyOnWriteArrayList<>();
@@ -60,7 +62,7 @@ public final class PeerNode implements AutoCloseable {
         Membership membership = new Membership(
                 self,
                 peers,
-                new KnownPeers(List.of(), changed -> {}, Format.LATEST),
+                known,
                 Stream.concat(Stream.of(0, 1, 2), peers.keySet().stream())
                         .distinct()
                         .toList(),
@@ -68,7 +70,19 @@ public final class PeerNode implements AutoCloseable {
         links = new PeerLinks(network, membership, limits, new Random(self.nodeId()), this::onLinkEvent);
         inbox = new PeerInbox(List.copyOf(peers.keySet()), 16, this::takeAll);
         server = new PeerServer(network, membership, inbox, links::reconnectNow);
+        // Node 2 knows no address of node 1 in these tests.
+        confirm(new KnownPeer(1, 101, 5, 9), false);
         server.open(bind);
+    }
+
+    /** Takes that process for the member, as if it had responded at the member's address. */
+    void confirm(KnownPeer process, boolean isRejoining) {
+        loop.submit(() -> known.processes().onResponse(process, isRejoining, known.revision()))
+                .syncUninterruptibly();
+    }
+
+    void loseConnectionTo(int peer) {
+        loop.submit(() -> known.processes().onNoResponse(peer)).syncUninterruptibly();
     }
 
     private void onLinkEvent(Input event) {

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenure.cluster.KnownPeer;
 import io.tenure.protocol.Frames;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.ProtocolVersion;
@@ -115,11 +116,13 @@ class PeerServerTest {
 
     @Test
     void anOlderCopyOfTheDataFolderIsRefused() throws Exception {
+        node.confirm(new KnownPeer(2, 102, 7, 0), false);
         try (RawConnection later = new RawConnection(node.server.address())) {
             assertThat(later.hello(helloOfTwo().setBootCount(7).build()).getAccepted())
                     .isTrue();
         }
 
+        node.loseConnectionTo(2);
         assertRefused(
                 helloOfTwo().setBootCount(6),
                 "node 2 connected with boot count 6, but had already reached 7:"
@@ -128,16 +131,19 @@ class PeerServerTest {
 
     @Test
     void aPeerThatLostWhatItAcknowledgedIsPutOut() throws Exception {
+        node.confirm(new KnownPeer(2, 102, 5, 3), false);
         try (RawConnection peer = new RawConnection(node.server.address())) {
             assertThat(peer.hello(helloOfTwo().setBootId(3).build()).getAccepted())
                     .isTrue();
             node.links.shutOut(2);
             assertThat(peer.isClosedByOtherSide()).isTrue();
         }
+        node.loseConnectionTo(2);
         assertRefused(
                 helloOfTwo().setBootCount(6).setBootId(4),
                 "node 2 has lost entries that it had acknowledged, or its"
                         + " data directory was restored from an old copy, so " + WAY_OUT);
+        node.confirm(new KnownPeer(2, 7, 1, 0), true);
         try (RawConnection rejoining = new RawConnection(node.server.address())) {
             Hello hello = helloOfTwo()
                     .setIncarnation(7)

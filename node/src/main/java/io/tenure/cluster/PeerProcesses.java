@@ -1,0 +1,118 @@
+package io.tenure.cluster;
+
+import io.tenure.protocol.proto.PeerRefusal;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/**
+ * Tells a member from a process that runs on a copy of its data directory. Their handshakes look like those before and after a restart, so
+ * the member is the process that responds when this node connects to the member's address. Confined to the network thread.
+ */
+public final class PeerProcesses {
+    /** A process that is forgotten costs one more connection when it returns. */
+    private static final int SIGHTINGS_MAX = 256;
+
+    /** {@code dialedAt} is the revision at which the connection was begun. */
+    private record Response(KnownPeer process, int dialedAt, boolean isAcceptable) {}
+
+    private final KnownPeers known;
+
+    /** The response to the latest connection to each peer, if there was one. */
+    private final Map<Integer, Response> responses = new HashMap<>();
+
+    /** The revision at which each unconfirmed process first connected, oldest first. */
+    private final Map<KnownPeer, Integer> sightings = new LinkedHashMap<>();
+
+    private IntConsumer dial = peer -> {};
+
+    PeerProcesses(KnownPeers known) {
+        this.known = known;
+    }
+
+    /** {@code listener} must make a new connection to the peer, even if one is established: that one may be dead. */
+    public void onUnconfirmed(IntConsumer listener) {
+        dial = listener;
+    }
+
+    /** This process has responded at its member's address, to a connection that was begun at {@code revisionBefore}. */
+    public void onResponse(KnownPeer process, boolean isRejoining, int revisionBefore) {
+        Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
+        responses.put(process.id(), new Response(process, revisionBefore, objection == null));
+        known.banIfOld(process, objection);
+    }
+
+    /** The peer has not responded to a connection. */
+    public void onNoResponse(int peer) {
+        responses.remove(peer);
+    }
+
+    /** Whether an acceptable process responded to the latest connection to the peer. */
+    public boolean responds(int peer) {
+        return responses.containsKey(peer) && responses.get(peer).isAcceptable();
+    }
+
+    /** This node connects only to these peers from now on. */
+    void retain(Set<Integer> peers) {
+        responses.keySet().retainAll(peers);
+    }
+
+    /** Why a process that has connected must be refused, or null. Only the member's own process changes what is recorded of its boots. */
+    public Objection admit(KnownPeer process, boolean isRejoining, int revisionBefore) {
+        Response response = responses.get(process.id());
+        Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
+        boolean isConfirmed = known.isRecorded(process)
+                || (response != null && response.process().equals(process));
+        if (isConfirmed) {
+            String reason = known.admit(process, isRejoining, revisionBefore);
+            return objection != null || reason == null ? objection : Objection.of(reason);
+        }
+        if (!responds(process.id())) {
+            return admitWithoutRival(process, isRejoining, objection);
+        }
+        // An earlier response may be from the process that this one has succeeded.
+        boolean bothAreRunning = response.dialedAt() >= firstSeenAt(process);
+        return bothAreRunning ? objectionToSecond(process, response.process()) : confirm(process);
+    }
+
+    private Objection admitWithoutRival(KnownPeer process, boolean isRejoining, Objection objection) {
+        if (objection == null && process.bootId() == 0 && !isRejoining) {
+            known.noteDirectory(process);
+            return null; // It only repairs its files, and neither votes nor acknowledges.
+        }
+        Objection unconfirmed = confirm(process);
+        if (objection == null) {
+            return unconfirmed;
+        }
+        // An old directory is old wherever it runs. Another incarnation may be a healthy node of a cluster with the
+        // same name.
+        return objection.kind() == PeerRefusal.OLD_DIRECTORY ? objection : Objection.of(objection.reason());
+    }
+
+    private int firstSeenAt(KnownPeer process) {
+        int revision = sightings.computeIfAbsent(process, unused -> known.nextRevision());
+        if (sightings.size() > SIGHTINGS_MAX) {
+            sightings.remove(sightings.keySet().iterator().next());
+        }
+        return revision;
+    }
+
+    private Objection confirm(KnownPeer process) {
+        dial.accept(process.id());
+        return new Objection(
+                PeerRefusal.UNCONFIRMED_PROCESS,
+                "this process of node " + process.id()
+                        + " will be accepted once it has responded at that member's peer address");
+    }
+
+    /** A process that repairs its files has no boot ID, so a later repair by the member itself would look the same. */
+    private static Objection objectionToSecond(KnownPeer second, KnownPeer first) {
+        String reason =
+                "another process is already running as node " + second.id() + ", and responds at its peer address";
+        return second.incarnation() == first.incarnation() && second.bootId() != 0
+                ? new Objection(PeerRefusal.DUPLICATE_PROCESS, reason)
+                : Objection.of(reason);
+    }
+}

@@ -1,0 +1,174 @@
+package io.tenure.server.cli;
+
+import io.tenure.config.Settings;
+import io.tenure.config.SettingsException;
+import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.HostPort;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.MemberRole;
+import io.tenure.protocol.proto.NodeStatus;
+import io.tenure.protocol.proto.StatusRequest;
+import io.tenure.protocol.tls.Dialer;
+import io.tenure.raft.Configuration;
+import io.tenure.server.NodeSecurity;
+import io.tenure.storage.disk.Disk;
+import io.tenure.storage.format.Metadata;
+import io.tenure.storage.format.MetadataFiles;
+import io.tenure.storage.format.RefusalFile;
+import io.tenure.storage.format.StorageException;
+import io.tenure.storage.wal.JournalCheck;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/** Asks the other members whether the cluster can spare a stopped node's data directory. */
+final class RejoinSafety {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final Settings settings;
+    private final Disk disk;
+    private final Configuration members;
+    private final Map<Integer, NodeStatus> statuses = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> problems = new ConcurrentSkipListMap<>();
+
+    RejoinSafety(Settings settings, Disk disk, Configuration members) {
+        this.settings = settings;
+        this.disk = disk;
+        this.members = members;
+    }
+
+    /**
+     * Returns warnings about the other members.
+     *
+     * @throws StorageException if they show that the directory is intact, and that they have no majority without it
+     */
+    List<String> check() {
+        try (NodeSecurity security = new NodeSecurity(settings)) {
+            List<Integer> others = members.idsOf(member -> member.id() != settings.nodeId());
+            askAll(others, security.dialer());
+            if (statuses.size() < others.size()) {
+                // During a timeout, the others may have noticed that the silent member hangs.
+                askAll(List.copyOf(statuses.keySet()), security.dialer());
+            }
+        } catch (SettingsException e) {
+            return List.of("the other members could not be asked: " + e.getMessage());
+        }
+        if (statuses.values().stream().anyMatch(this::showsNoMajority) && isIntact()) {
+            throw new StorageException(settings.nodeFolder()
+                    + " is intact, and the cluster has no majority without it: "
+                    + String.join("; ", problems.values())
+                    + ". Nothing was changed. Check that this is the right host, and start node "
+                    + settings.nodeId() + " again. If this directory is an old copy, do not start it: add --force");
+        }
+        return List.copyOf(problems.values());
+    }
+
+    /** Whether a running node has lost its data, so that it cannot help to elect a leader. Older versions do not say. */
+    static boolean hasNoVote(NodeStatus status) {
+        return isSet(status, "refused") || isSet(status, "rejoining");
+    }
+
+    private static boolean isSet(NodeStatus status, String name) {
+        return status.getNumbersList().stream()
+                .anyMatch(number -> number.getName().equals(name) && number.getValue() != 0);
+    }
+
+    private static boolean isOlderVersion(NodeStatus status) {
+        return status.getNumbersList().stream()
+                .noneMatch(number -> number.getName().equals("rejoining"));
+    }
+
+    private void askAll(List<Integer> ids, Dialer dialer) {
+        ids.stream()
+                .map(id -> CompletableFuture.runAsync(
+                        () -> ask(id, dialer), task -> new Thread(task, "tenure-ask").start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void ask(int id, Dialer dialer) {
+        statuses.remove(id);
+        Stream<HostPort> inLog = Stream.of(members.member(id).clientAddress())
+                .filter(text -> !text.isEmpty())
+                .map(HostPort::parse);
+        Stream<HostPort> listed =
+                Stream.ofNullable(settings.addresses(Settings.Member::client).get(id));
+        for (HostPort address : Stream.concat(listed, inLog).distinct().toList()) {
+            try (BlockingLink link = new BlockingLink(TIMEOUT, dialer)) {
+                HelloReply hello = link.connect(address);
+                if (!hello.getClusterId().equals(settings.clusterId()) || hello.getNodeId() != id) {
+                    throw new IOException("that is node " + hello.getNodeId() + " of cluster " + hello.getClusterId());
+                }
+                onStatus(
+                        id,
+                        link.call(ClientRequest.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
+                                .getStatus());
+                return;
+            } catch (IOException e) {
+                problems.put(id, "node " + id + " does not respond at " + address + " (" + e.getMessage() + ")");
+            }
+        }
+    }
+
+    private void onStatus(int id, NodeStatus status) {
+        statuses.put(id, status);
+        if (isOlderVersion(status)) {
+            problems.put(id, "node " + id + " runs an older version, which does not report whether it can vote");
+        } else if (hasNoVote(status)) {
+            problems.put(id, "node " + id + (isSet(status, "refused") ? " is refused" : " is rejoining"));
+        } else {
+            problems.remove(id);
+        }
+    }
+
+    /** The peer's list of members counts, because they may have changed since this node stopped. */
+    private boolean showsNoMajority(NodeStatus peer) {
+        boolean isVoter = peer.getMembersList().stream()
+                .anyMatch(member -> member.getNodeId() == settings.nodeId() && member.getRole() != MemberRole.LEARNER);
+        return isVoter
+                && !isOlderVersion(peer)
+                && !OldCluster.isQuorum(peer, id -> id != settings.nodeId() && canVote(id));
+    }
+
+    /** A member that only this command cannot reach still counts. */
+    private boolean canVote(int id) {
+        return statuses.containsKey(id)
+                ? !hasNoVote(statuses.get(id))
+                : statuses.values().stream()
+                        .filter(status -> status.getLeaderId() >= 0 && status.getLeaderId() != settings.nodeId())
+                        .flatMap(status -> status.getPeersList().stream())
+                        .anyMatch(peer -> peer.getNodeId() == id && peer.getResponds());
+    }
+
+    private boolean isIntact() {
+        String folder = settings.nodeFolder();
+        try {
+            Metadata metadata = disk.exists(folder) ? new MetadataFiles(disk, folder).readIfValid() : null;
+            if (metadata == null
+                    || metadata.hardState().rejoining()
+                    || isOutdated(metadata)
+                    || new RefusalFile(disk, folder).read().isPresent()) {
+                return false;
+            }
+            disk.lock(folder).close(); // It fails if the node is running.
+            return !JournalCheck.check(disk, folder).isDamaged();
+        } catch (IOException e) {
+            throw StorageException.unusable(folder, e);
+        }
+    }
+
+    /** The records of a refused peer may be outdated themselves. */
+    private boolean isOutdated(Metadata metadata) {
+        return statuses.values().stream()
+                .filter(status -> !isSet(status, "refused"))
+                .flatMap(status -> status.getPeersList().stream())
+                .filter(peer -> peer.getNodeId() == settings.nodeId())
+                .anyMatch(peer ->
+                        peer.getIncarnation() != metadata.incarnation() || peer.getBootCount() > metadata.bootCount());
+    }
+}

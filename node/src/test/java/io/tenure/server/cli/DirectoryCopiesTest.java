@@ -1,0 +1,282 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import io.tenure.cli.KvRun;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.TenureClient;
+import io.tenure.config.Settings;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.Await;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes on real disks and sockets, whose operator copies, restores and discards their data directories. */
+@Tag("full")
+@Timeout(120)
+final class DirectoryCopiesTest {
+    @TempDir
+    Path root;
+
+    private final Map<String, TenureNode> running = new TreeMap<>();
+    private List<Integer> ports;
+    private TenureClient client;
+
+    private record Ran(int exitCode, String output) {}
+
+    @BeforeEach
+    void startCluster() throws IOException {
+        ports = FreePorts.find(12);
+        for (int id = 0; id < 3; id++) {
+            start("data", id);
+        }
+        client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(60)));
+        writeToAll("old");
+    }
+
+    @AfterEach
+    void stopCluster() {
+        client.close();
+        running.values().forEach(TenureNode::close);
+    }
+
+    @Test
+    void clonesOfTwoMembersExitAndTheOriginalsKeepTheirPlaces() throws Exception {
+        for (int id = 1; id < 3; id++) {
+            int cloned = id;
+            copy("data", "clone", id);
+            Throwable failure = start("clone", id).awaitStop();
+            stop("clone", id);
+
+            assertThat(failure).hasMessageContaining("another process is already running as node " + id);
+            assertThatThrownBy(() -> start("clone", cloned)).hasMessage(failure.getMessage());
+            assertThat(tenure("--check", "--conf", settings("clone", id)).exitCode())
+                    .isEqualTo(1);
+        }
+        stop("data", 0);
+        start("data", 0);
+
+        writeToAll("new");
+    }
+
+    @Test
+    void aRefusedCopyStaysOutAfterARestartUntilItRejoins() throws IOException {
+        stop("data", 2);
+        putBackOldCopy(1);
+        startAndAwaitRefusal(1);
+        stop("data", 0);
+        stop("data", 1);
+        start("data", 1);
+        start("data", 2);
+
+        awaitTrouble(2, "node 1 is refused until it rejoins");
+        assertThat(KvRun.of(client, "status").out()).contains("node 1 is refused until it rejoins", "tenure rejoin");
+        assertThat(report(1).orElseThrow().numbers()).containsEntry("refused", 1L);
+
+        stop("data", 1);
+        assertThat(tenure("verify", directory("data", 1).toString()).output())
+                .contains("a peer has refused this directory");
+        assertThat(rejoin(1).exitCode()).isZero();
+        start("data", 0);
+        start("data", 1);
+        awaitTrouble(1, "is rejoining");
+        assertThat(report(1).orElseThrow().numbers())
+                .containsEntry("refused", 0L)
+                .containsEntry("rejoining", 1L);
+        assertThat(client.get("k")).hasValue("new");
+        writeToAll("newer");
+    }
+
+    @Test
+    void recoverWorksWhileARefusedMajorityIsRunning() throws IOException {
+        putBackOldCopy(1);
+        putBackOldCopy(2);
+        startAndAwaitRefusal(1);
+        startAndAwaitRefusal(2);
+        stop("data", 0);
+        Path conf = Files.writeString(
+                root.resolve("recovered.yaml"),
+                "nodeId: 0\nclusterId: recovered\ndataDir: '" + root.resolve("recovered") + "'\nmembers:\n"
+                        + member(0, 3));
+
+        Ran ran = tenure(
+                "recover",
+                "--conf",
+                conf.toString(),
+                "--from",
+                directory("data", 0).toString(),
+                "--cluster",
+                addresses());
+
+        assertThat(ran.exitCode()).as(ran.output()).isZero();
+        running.put("recovered", TenureNode.start(Settings.load(conf.toString())));
+        try (TenureClient recovered = TenureClient.connect("127.0.0.1:" + ports.get(7))) {
+            assertThat(recovered.get("k")).hasValue("new");
+        }
+    }
+
+    @Test
+    void rejoinKeepsAnIntactDirectoryThatTheMajorityNeeds() throws IOException {
+        stop("data", 2);
+        stop("data", 1);
+
+        Ran refused = rejoin(1);
+
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output()).contains("node 2 does not respond", "Nothing was changed", "--force");
+        assertThat(root.resolve("data/logs_node_1.old-1")).doesNotExist();
+        assertThat(tenure("rejoin", "--force", "--conf", settings("data", 1)).exitCode())
+                .isZero();
+
+        start("data", 1);
+        assertThat(rejoin(2).output()).contains("node 1 is rejoining", "Nothing was changed");
+    }
+
+    @Test
+    void rejoinDiscardsADirectoryThatIsOld() throws IOException {
+        putBackOldCopy(1);
+        stop("data", 2);
+        Ran old = rejoin(1);
+        assertThat(old.exitCode()).as(old.output()).isZero();
+        assertThat(old.output()).contains("Warning: node 2 does not respond");
+    }
+
+    @Test
+    void rejoinOfOneMemberOfAHealthyClusterNeedsNoForce() throws IOException {
+        stop("data", 1);
+
+        Ran ran = rejoin(1);
+
+        assertThat(ran.exitCode()).isZero();
+        assertThat(ran.output()).doesNotContain("Warning");
+    }
+
+    /** Leaves the node stopped, with a directory that lacks its latest boot and write. */
+    private void putBackOldCopy(int id) throws IOException {
+        stop("data", id);
+        copy("data", "copy", id);
+        start("data", id);
+        writeToAll("new");
+        awaitBootIsKnownTo0(id);
+        stop("data", id);
+        Files.move(directory("data", id), root.resolve("lost" + id));
+        copy("copy", "data", id);
+    }
+
+    private void awaitBootIsKnownTo0(int id) {
+        Await.until(
+                "node 0 has recorded the second boot",
+                () -> contentOf(directory("data", 0).resolve("metadata.txt").toFile())
+                        .lines()
+                        .anyMatch(line -> line.matches("peer " + id + " \\d+ 2 .*")));
+    }
+
+    private void startAndAwaitRefusal(int id) throws IOException {
+        start("data", id);
+        Await.until(
+                "the refusal is recorded",
+                () -> Files.exists(directory("data", id).resolve("refused.txt")));
+    }
+
+    private void writeToAll(String value) {
+        client.set("k", value);
+        long index = IntStream.range(0, 3).mapToLong(this::commitIndex).max().orElseThrow();
+        Await.until(
+                "all running nodes have the write",
+                () -> IntStream.range(0, 3)
+                        .allMatch(id -> !running.containsKey("data" + id) || commitIndex(id) >= index));
+    }
+
+    private long commitIndex(int id) {
+        return report(id).map(ClusterStatus.Report::commitIndex).orElse(0L);
+    }
+
+    private void awaitTrouble(int id, String text) {
+        Await.until(
+                text,
+                () -> report(id)
+                        .filter(report -> report.trouble().contains(text))
+                        .isPresent());
+    }
+
+    private Optional<ClusterStatus.Report> report(int id) {
+        return client.status().nodes().stream()
+                .filter(node -> node.id().orElse(-1) == id)
+                .findAny()
+                .flatMap(ClusterStatus.Node::report);
+    }
+
+    private TenureNode start(String dataDir, int id) throws IOException {
+        TenureNode node = TenureNode.start(Settings.load(settings(dataDir, id)));
+        running.put(dataDir + id, node);
+        return node;
+    }
+
+    private void stop(String dataDir, int id) {
+        running.remove(dataDir + id).close();
+    }
+
+    /** A clone listens on ports of its own. */
+    private String settings(String dataDir, int id) throws IOException {
+        String members = IntStream.range(0, 3)
+                .mapToObj(each -> member(each, each == id && dataDir.equals("clone") ? 3 + id : each))
+                .collect(Collectors.joining());
+        String text =
+                "nodeId: " + id + "\nclusterId: copies\ndataDir: '" + root.resolve(dataDir) + "'\nmembers:\n" + members;
+        return Files.writeString(root.resolve(dataDir + id + ".yaml"), text).toString();
+    }
+
+    private String member(int id, int machine) {
+        return "  - {id: %d, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}\n"
+                .formatted(id, ports.get(2 * machine), ports.get(2 * machine + 1));
+    }
+
+    private String addresses() {
+        return IntStream.range(0, 3)
+                .mapToObj(id -> "127.0.0.1:" + ports.get(2 * id + 1))
+                .collect(Collectors.joining(","));
+    }
+
+    private Path directory(String dataDir, int id) {
+        return root.resolve(dataDir).resolve("logs_node_" + id);
+    }
+
+    /** In this order, a copy of a running node is no worse than its directory after a power failure. */
+    private void copy(String from, String to, int id) throws IOException {
+        Files.createDirectories(directory(to, id));
+        for (String name : List.of("members.txt", "metadata.txt", "metadata.copy.txt", "logs.idx", "logs.txt")) {
+            Files.copy(directory(from, id).resolve(name), directory(to, id).resolve(name));
+        }
+    }
+
+    private Ran rejoin(int id) throws IOException {
+        return tenure("rejoin", "--conf", settings("data", id));
+    }
+
+    private static Ran tenure(String... args) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        return new Ran(
+                Main.commandLine(TenureNode::start).setOut(out).setErr(out).execute(args), text.toString());
+    }
+}
