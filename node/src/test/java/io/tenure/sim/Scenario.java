@@ -93,6 +93,8 @@ final class Scenario {
     final long faultNanosMean;
     long attemptNanos;
     private final int scrubMillis;
+    /** The time between two consistency checks; 0 in scripts. */
+    private int checkMillis = 100;
     /** Mean time between two fillings of disks; 0 if no disk is ever full. */
     final long fillNanosMean;
 
@@ -280,6 +282,7 @@ final class Scenario {
         calm.remoteNanos = 0;
         calm.limits = limits;
         calm.lateMillis = 0;
+        calm.checkMillis = 0;
         calm.lateUpgrade = -1;
         calm.chokeNanosMean = 0;
         calm.sentMax = Parameters.SENT_MAX;
@@ -467,6 +470,7 @@ final class Scenario {
         text.append("\nlimits: {").append(own.limits()).append("}");
         text.append("\nsnapshots: {").append(snapshots).append("}");
         text.append("\nplacement: {").append(placement).append("}");
+        text.append("\ncheck: {everyMillis: ").append(checkMillis).append("}");
         text.append("\nscrub: {everyMillis: ").append(scrubMillis).append("}\n");
         return Settings.parse("node" + node + ".yaml", text.toString());
     }

@@ -22,6 +22,7 @@ import io.tenure.storage.wal.JournalFailure;
 import io.tenure.transport.peer.MalformedFrameException;
 import io.tenure.transport.peer.PeerCodec;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -53,6 +54,10 @@ final class SimProcess {
     private final SimThread dumpThread;
     private final SimThread snapshotThread;
     private final SimThread scrubThread;
+    private final SimThread checkThread;
+    /** Apart from the other jitter, so that a script without checks does not depend on their thread. */
+    private final RandomGenerator checkRandom;
+
     private final Dependencies.Bounds bounds;
     private SimDoor door;
     private SimOutbox outbox;
@@ -60,6 +65,7 @@ final class SimProcess {
     private boolean alive = true;
     private boolean serving;
     private long pausedUntil;
+    private long checksSeen;
     private long pauseAtNextClockNanos;
     /** Whether the raft agent is at work, and no other stage in the midst of its turn. */
     private boolean inRaftTurn;
@@ -79,6 +85,7 @@ final class SimProcess {
         this.world = world;
         this.node = node;
         this.random = random;
+        this.checkRandom = new SplittableRandom(world.scenario().seed + node.id);
         this.codec = new PeerCodec(node.id);
         Disk disk = node.disk.mount();
         bounds = world.scenario().bounds(node.room);
@@ -94,6 +101,7 @@ final class SimProcess {
             dumpThread = repairThread;
             snapshotThread = repairThread;
             scrubThread = repairThread;
+            checkThread = repairThread;
             return;
         }
         repairThread = null;
@@ -104,6 +112,7 @@ final class SimProcess {
         dumpThread = thread(replica.dumpStage());
         snapshotThread = thread(replica.snapshotStage());
         scrubThread = thread(replica.scrubStage());
+        checkThread = new SimThread(world.timeline(), this, checkRandom, List.of(replica.checkStage()));
         if (world.scenario().habits(node.id, node.lives).sharedThread()) {
             raftThread = thread(gateway, raft, applier);
             gatewayThread = raftThread;
@@ -232,7 +241,15 @@ final class SimProcess {
     }
 
     private List<SimThread> threads() {
-        return List.of(logThread, snapshotThread, scrubThread, dumpThread, applierThread, gatewayThread, raftThread);
+        return List.of(
+                logThread,
+                snapshotThread,
+                scrubThread,
+                checkThread,
+                dumpThread,
+                applierThread,
+                gatewayThread,
+                raftThread);
     }
 
     void die() {
@@ -320,6 +337,9 @@ final class SimProcess {
         raftTurnIsOpen &= !isRaft;
         if (isRaft) {
             afterRaftTurn();
+        } else if (thread == checkThread) {
+            // Real hashing takes a while, during which the store changes.
+            thread.stayBusyUntil(world.timeline().now() + checkRandom.nextLong(30_000_000));
         } else if (thread == logThread || thread == snapshotThread || thread == scrubThread) {
             thread.stayBusyUntil(node.disk.endNanos());
             if (thread == snapshotThread) {
@@ -331,6 +351,10 @@ final class SimProcess {
 
     private void afterRaftTurn() {
         world.witness().turned(node);
+        if (replica.checkFindings().checks() > checksSeen) {
+            checksSeen = replica.checkFindings().checks();
+            world.witness().checks().onResult(node, replica.checkFindings());
+        }
         world.beforeSending(node);
         outbox.carryAll(true);
         node.pausedInTurn = false;

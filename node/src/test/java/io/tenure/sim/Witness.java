@@ -17,6 +17,7 @@ final class Witness {
     private final ClientInvariants.AgeIsTrue ages;
     private final ClientInvariants.SessionsGoForward sessions = new ClientInvariants.SessionsGoForward();
     private final StoreIsReplay state;
+    private final NoFalseAlarm checks = new NoFalseAlarm();
     private final NothingExpiresEarly expiry;
     private final AnswersFitTheLog answers;
     private final ReleaseOnlyAfterStop released;
@@ -120,6 +121,10 @@ final class Witness {
 
     AnswersFitTheLog answers() {
         return answers;
+    }
+
+    NoFalseAlarm checks() {
+        return checks;
     }
 
     NothingExpiresEarly expiry() {

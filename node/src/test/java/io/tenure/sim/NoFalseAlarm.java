@@ -1,0 +1,24 @@
+package io.tenure.sim;
+
+import io.tenure.protocol.proto.MemberCheck;
+import io.tenure.replica.check.CheckFindings;
+
+/** The consistency check never reports a difference, because every store is a replay of the same log ({@link StoreIsReplay}). */
+final class NoFalseAlarm extends Invariant {
+    private int equalResults;
+
+    /** A node has recorded the result of a check. */
+    void onResult(SimNode node, CheckFindings findings) {
+        require(
+                findings.differences() == 0,
+                "{} reports that nodes {} have different data",
+                node,
+                findings.members(MemberCheck.State.DIFFERENT));
+        equalResults += findings.members(MemberCheck.State.EQUAL).contains(node.id) ? 1 : 0;
+    }
+
+    /** How often a node was compared with others and found equal. */
+    int equalResults() {
+        return equalResults;
+    }
+}
