@@ -233,6 +233,35 @@ age_certificates() {
 }
 spoil_key() { echo spoilt > "$work/certs/127.0.0.1.key"; }
 
+crc32c() { # FILE
+  local crc=$((0xffffffff)) byte
+  for byte in $(od -An -v -tu1 "$1"); do
+    crc=$((crc ^ byte))
+    for _ in 1 2 3 4 5 6 7 8; do crc=$(((crc >> 1) ^ (crc & 1 ? 0x82f63b78 : 0))); done
+  done
+  printf '%08x' $((crc ^ 0xffffffff))
+}
+
+# A backup makes a follower write a snapshot. It is small, so it has one part and two checksums.
+alter_snapshot() {
+  [ ! -e "$work/altered" ] || return 0
+  local id file sum
+  printf 'set altered right\nbackup "%s"\n' "$work/backup" | kv_shell
+  for id in 0 1 2; do
+    file="$work/data/logs_node_$id/snapshot.txt"
+    [ -e "$file" ] || continue
+    end "$id"
+    sed -e '/^part /,$d' -e 's/^SET altered right/SET altered wrong/' "$file" > "$work/altered"
+    sum="$(crc32c "$work/altered")"
+    printf 'part %s\n' "$sum" >> "$work/altered"
+    sum="$(crc32c "$work/altered")"
+    sed -n "s/^\(end [0-9]*\) .*/\1 $sum/p" "$file" >> "$work/altered"
+    cp "$work/altered" "$file"
+    start_node "$id"
+    return 0
+  done
+}
+
 kill_node() { if [ -n "${pids[$1]:-}" ]; then end "$1"; fi; }
 damage() { printf XXXX | dd of="$work/data/logs_node_$1/logs.txt" bs=1 seek=100 conv=notrunc 2> /dev/null; }
 
@@ -248,6 +277,7 @@ begun="$(date +%s)"
 echo "The rules pass promtool. Shortened here: for to 2 s, ranges to 20 s, the offset to 5 s, the forecast to 60 s."
 
 fire TenureHighFsyncDurations "writes, with the THRESHOLD LOWERED to 0.01 ms: no disk is made slow here" write_and_read
+fire TenureMembersDiffer "a follower restarted with one altered value in its snapshot" alter_snapshot
 fire TenureHighNumberOfLeaderChanges "kv transfer, again and again" transfer
 fire "TenureCertificateExpiresSoon TenureCaExpiresSoon" "a certificate and a second CA that are valid for 7 days" age_certificates
 fire TenureCertificateReloadFailing "the key file overwritten" spoil_key

@@ -136,6 +136,15 @@ groups:
           summary: "Member {{ $labels.instance }} cannot use its certificate files, and keeps the earlier ones."
           description: "The node would refuse to start with these files. Its log names the file and the cause."
 
+      # The second part covers a difference that is found right after a start, before the first scrape.
+      - alert: TenureMembersDiffer
+        expr: count by (job) (increase(tenure_check_differences_total[24h]) > 0 or (tenure_check_differences_total > 0 and time() - process_start_time_seconds < 24 * 3600)) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A consistency check found members of {{ $labels.job }} with different data in the last day."
+          description: "kv status names the node. Transfer leadership away from it and rejoin it, as docs/consistency-check.md describes."
+
       - alert: TenureReadLeaseDelaysWrites
         expr: sum by (job, node) (increase(tenure_read_lease_suspensions_total[15m])) > 2
         for: 5m

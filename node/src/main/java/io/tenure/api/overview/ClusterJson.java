@@ -35,6 +35,7 @@ final class ClusterJson {
                         .filter(NodeStatus::hasTiming)
                         .map(leader -> leader.getTiming().getLeaseMillis())
                         .orElse(null));
+        writeLastCheck(json, cluster.lastCheck());
         json.writeArrayFieldStart("members");
         for (Member member : cluster.members.members()) {
             Optional<NodeStatus> status = Optional.ofNullable(cluster.statuses.get(member.id()));
@@ -46,6 +47,19 @@ final class ClusterJson {
             json.writeEndObject();
         }
         json.writeEndArray();
+    }
+
+    private static void writeLastCheck(JsonGenerator json, Map<String, Long> numbers) throws IOException {
+        if (numbers.isEmpty()) {
+            return;
+        }
+        json.writeObjectFieldStart("lastCheck");
+        Fields.number(json, "ageMillis", numbers.get("checkAgeMillis"));
+        Fields.number(json, "index", numbers.get("checkIndex"));
+        Fields.number(json, "equal", numbers.get("checkEqual"));
+        Fields.number(json, "different", numbers.get("checkDifferent"));
+        Fields.number(json, "notChecked", numbers.get("checkNotChecked"));
+        json.writeEndObject();
     }
 
     private static void writeProblems(JsonGenerator json, Problems problems) throws IOException {

@@ -1,6 +1,7 @@
 package io.tenure.api.overview;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.MemberHealth;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Configuration;
@@ -94,5 +95,14 @@ public final class Overview {
 
     public void writeSlowWrites(JsonGenerator json) throws IOException {
         SlowWritesJson.write(json, this);
+    }
+
+    /** The status numbers of the member that has seen the latest consistency check; empty if none has seen one. */
+    Map<String, Long> lastCheck() {
+        return statuses.values().stream()
+                .<Map<String, Long>>map(NamedNumbers::of)
+                .filter(numbers -> numbers.getOrDefault("checkAgeMillis", -1L) >= 0)
+                .min(Comparator.comparing(numbers -> numbers.get("checkAgeMillis")))
+                .orElse(Map.of());
     }
 }

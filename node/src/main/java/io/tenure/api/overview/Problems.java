@@ -27,6 +27,7 @@ final class Problems {
         this.cluster = cluster;
         checkLeader();
         cluster.members.members().forEach(this::checkMember);
+        checkData();
         checkVersions();
         // The other nodes may report that they cannot reach a node, so that node's own problem comes before theirs.
         found.sort(Comparator.comparing((Problem problem) -> !problem.isCritical())
@@ -152,6 +153,31 @@ final class Problems {
                 && leader != null
                 && (health.getLastHeardMillis() < 0
                         || health.getLastHeardMillis() > 2 * leader.getTiming().getElectionTimeoutMaxMillis());
+    }
+
+    private void checkData() {
+        int before = found.size();
+        for (int node : cluster.members.ids()) {
+            long index = NamedNumbers.of(cluster.statuses.getOrDefault(node, NodeStatus.getDefaultInstance()))
+                    .getOrDefault("checkDifferedAtIndex", 0L);
+            if (index > 0) {
+                warn(
+                        "data_differs",
+                        node,
+                        "has failed a consistency check",
+                        "Its data differed from the majority at index " + index + ".",
+                        "If it leads, transfer leadership. Then rebuild it as docs/consistency-check.md describes.");
+            }
+        }
+        if (found.size() == before && cluster.lastCheck().getOrDefault("checkDifferent", 0L) > 0) {
+            found.add(new Problem(
+                    false,
+                    "data_differs",
+                    null,
+                    "its members have different data",
+                    "The last consistency check found members with different data.",
+                    "Run kv check, and see docs/consistency-check.md."));
+        }
     }
 
     private void checkVersions() {

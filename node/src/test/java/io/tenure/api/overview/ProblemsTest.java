@@ -2,6 +2,7 @@ package io.tenure.api.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.protocol.proto.NamedNumber;
 import io.tenure.protocol.proto.NodeStatus;
 import io.tenure.raft.Configuration;
 import java.util.List;
@@ -23,5 +24,26 @@ final class ProblemsTest {
 
         assertThat(new Problems(cluster).summary())
                 .startsWith("The cluster serves reads and writes, but node 1 is unreachable");
+    }
+
+    @Test
+    void aNodeThatHasDifferedStaysAProblemAfterAnEqualCheck() {
+        assertThat(problemsWith("checkDifferedAtIndex").summary())
+                .endsWith("but node 0 has failed a consistency check.");
+    }
+
+    @Test
+    void aDifferenceWithoutAMajorityIsAProblemOfTheCluster() {
+        assertThat(problemsWith("checkDifferent").summary()).endsWith("but its members have different data.");
+    }
+
+    private static Problems problemsWith(String number) {
+        NodeStatus status = NodeStatus.newBuilder()
+                .setRole("LEADER")
+                .addNumbers(NamedNumber.newBuilder().setName("checkAgeMillis"))
+                .addNumbers(NamedNumber.newBuilder().setName(number).setValue(2))
+                .build();
+        return new Problems(
+                new Overview("shop", 0, 0, Configuration.ofVoters(List.of(0)), Map.of(0, status), Map.of(), List.of()));
     }
 }

@@ -40,13 +40,20 @@ function Health({ cluster, isOld }) {
         <h2 role="status">${isOld && "Last known state: "}${cluster.summary}</h2>
         <p>
           ${leader && cluster.health !== "healthy" ? `Node ${leader.node} leads in term` : "Term"} ${cluster.term}
-          ${leader?.keys != null && ` · ${plural(leader.keys, "key")}`}${" · "}<a href=${linkTo("timeline")}>Changes of leader</a>
+          ${leader?.keys != null && ` · ${plural(leader.keys, "key")}`}${describeCheck(cluster)}${" · "}<a href=${linkTo("timeline")}>Changes of leader</a>
         </p>
         ${cluster.problems.length > 0 &&
         html`<ul>${cluster.problems.map(({ message, advice }) => html`<li><strong>${message}</strong> ${advice}</li>`)}</ul>`}
       </div>
     </section>
   `;
+}
+
+/** @param {Api.Cluster} cluster */
+function describeCheck({ lastCheck }) {
+  if (!lastCheck) return "";
+  const { ageMillis, equal, different, notChecked } = lastCheck;
+  return ` · Data checked ${duration(ageMillis)} ago: ${equal} of ${equal + different + notChecked} equal`;
 }
 
 /** @param {{member: Api.Member, cluster: Api.Cluster}} props */
