@@ -124,6 +124,7 @@ final class Answers {
 
     private static void writeStatus(JsonGenerator json, ClusterStatus status) throws IOException {
         json.writeStringField("cluster", status.cluster());
+        writeIdentities(json, status);
         writeId(json, "leader", status.leader());
         json.writeArrayFieldStart("nodes");
         for (ClusterStatus.Node node : status.nodes()) {
@@ -151,6 +152,20 @@ final class Answers {
             json.writeEndObject();
         }
         json.writeEndArray();
+    }
+
+    /** Older nodes state only the name, which the field {@code cluster} has. */
+    private static void writeIdentities(JsonGenerator json, ClusterStatus status) throws IOException {
+        if (status.addressesByCluster().keySet().stream().allMatch(status.cluster()::equals)) {
+            return;
+        }
+        json.writeObjectFieldStart("identities");
+        for (Map.Entry<String, List<String>> each : status.addressesByCluster().entrySet()) {
+            json.writeFieldName(each.getKey());
+            json.writeArray(
+                    each.getValue().toArray(String[]::new), 0, each.getValue().size());
+        }
+        json.writeEndObject();
     }
 
     private static void writeNumbers(JsonGenerator json, Map<String, Long> numbers) throws IOException {

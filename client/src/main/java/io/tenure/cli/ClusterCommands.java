@@ -2,14 +2,20 @@ package io.tenure.cli;
 
 import io.tenure.cli.status.CheckStatus;
 import io.tenure.cli.status.CheckTable;
+import io.tenure.cli.status.Diagnosis;
+import io.tenure.client.ClientOptions;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
 import io.tenure.client.NotDoneException;
+import io.tenure.client.TenureClient;
 import io.tenure.client.TransferResult;
 import io.tenure.client.members.ConsistencyReport;
 import io.tenure.client.members.Member;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,6 +23,13 @@ import picocli.CommandLine.Parameters;
 /** The subcommands that inspect or operate the cluster. */
 final class ClusterCommands {
     private ClusterCommands() {}
+
+    private static void requireOneCluster(ClusterStatus status) {
+        Optional<String> conflict = Diagnosis.ofSeveralClusters(status);
+        if (conflict.isPresent()) {
+            throw new NotDoneException(conflict.get());
+        }
+    }
 
     /** A secured node sends its metrics only to a monitor. */
     private static boolean lacksMonitorRole(Kv kv, ClusterStatus status) {
@@ -31,28 +44,61 @@ final class ClusterCommands {
             description = {
                 "Check that the cluster can serve a linearizable read.",
                 "The exit code is 0 if a leader confirms the read with a majority within the timeout, and 2 otherwise."
-                        + " The check writes nothing."
+                        + " It is also 2 if the addresses lead to different clusters. The check writes nothing."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
     static final class Health extends Subcommand {
+        /** Enough for a TLS handshake with a distant region. A dead host delays the result by no more than this. */
+        private static final Duration LOOK_MAX = Duration.ofMillis(1500);
+
         @Override
         public Integer call() {
+            int leader;
             try {
-                Answers.printHealthy(kv.out(), kv.format(), kv.client().confirmLeader());
-                return Kv.DONE;
+                leader = kv.client().confirmLeader();
             } catch (DeniedException e) {
                 if (kv.format() == Kv.Format.JSON) {
                     Answers.printUnhealthyAsJson(kv.out(), e.getMessage());
                 }
                 throw e;
             } catch (NotDoneException e) {
-                if (kv.format() == Kv.Format.JSON) {
-                    Answers.printUnhealthyAsJson(kv.out(), e.getMessage());
-                }
-                kv.printError("the cluster is unhealthy: " + e.getMessage());
-                return Kv.NOT_DONE;
+                Optional<String> cause = look().flatMap(status ->
+                        Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
+                return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
             }
+            Optional<ClusterStatus> status = look();
+            Optional<String> conflict = status.flatMap(Diagnosis::ofSeveralClusters);
+            if (conflict.isPresent()) {
+                return unhealthy(conflict.get());
+            }
+            Answers.printHealthy(kv.out(), kv.format(), leader);
+            status.map(CheckStatus::warnings)
+                    .orElse(List.of())
+                    .forEach(line -> kv.err().println("kv: " + line));
+            return Kv.DONE;
+        }
+
+        /** Asks all addresses with a new client, because one that has been served ignores other clusters. */
+        private Optional<ClusterStatus> look() {
+            ClientOptions options = kv.client().options();
+            try (TenureClient fresh = kv.client()
+                    .connectAnother(options.withTimeout(Collections.min(List.of(options.timeout(), LOOK_MAX))))) {
+                ClusterStatus status = fresh.status();
+                kv.printWarningsOf(fresh);
+                return Optional.of(status);
+            } catch (NotDoneException | DeniedException e) {
+                kv.printError("warning: the status of the nodes is unknown: " + e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private int unhealthy(String cause) {
+            if (kv.format() == Kv.Format.JSON) {
+                Answers.printUnhealthyAsJson(kv.out(), "not done: " + cause);
+            }
+            kv.printError("the cluster is unhealthy: " + cause);
+            return Kv.NOT_DONE;
         }
     }
 
@@ -60,8 +106,8 @@ final class ClusterCommands {
             name = "status",
             description = {
                 "Show the role, term and log position of each node.",
-                "The exit code is 0 if at least one member responds. To test whether the cluster can serve requests, use"
-                        + " 'kv health'."
+                "The exit code is 0 if at least one member responds, and all that respond belong to one cluster. To test"
+                        + " whether the cluster can serve requests, use 'kv health'."
             },
             footerHeading = Subcommand.EXAMPLES,
             footer = {"  kv status", "  kv status -o json"})
@@ -70,8 +116,15 @@ final class ClusterCommands {
         public Integer call() {
             ClusterStatus status = kv.client().status();
             Answers.printStatus(kv.out(), kv.format(), status);
+            requireOneCluster(status);
             if (kv.format() == Kv.Format.TEXT) {
+                for (String identity : status.addressesByCluster().keySet()) {
+                    if (!identity.equals(status.cluster())) {
+                        kv.out().println("identity, for --cluster-id: " + identity);
+                    }
+                }
                 CheckStatus.lines(status).forEach(kv.out()::println);
+                Diagnosis.ofMissingLeader(status).ifPresent(kv.out()::println);
             }
             if (kv.format() == Kv.Format.TEXT && lacksMonitorRole(kv, status)) {
                 kv.out().println("memory, versions and certificate expiry are shown only to the monitor role");
@@ -151,12 +204,16 @@ final class ClusterCommands {
         @Override
         public Integer call() {
             ClusterStatus status = kv.client().status();
+            requireOneCluster(status);
             if (status.placement().isEmpty() && lacksMonitorRole(kv, status)) {
                 kv.err().println("kv: denied: the estimates need the monitor role");
                 return Kv.DENIED;
             }
             if (status.placement().isEmpty()) {
-                kv.printError("not done: no leader responded with latency measurements");
+                kv.printError("not done: no leader responded with latency measurements"
+                        + Diagnosis.ofMissingLeader(status)
+                                .map(cause -> "; " + cause)
+                                .orElse(""));
                 return Kv.NOT_DONE;
             }
             PlacementTable.print(kv.out(), kv.format(), status, members());

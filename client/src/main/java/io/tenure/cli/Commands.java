@@ -54,8 +54,8 @@ final class Commands {
                     "Other commands",
                     List.of(new Entry("shell", ShellCommand.class), new Entry("help", HelpCommand.class))));
 
-    private static final Set<String> GLOBAL_OPTIONS_WITH_VALUE =
-            Set.of("--cluster", "--timeout", "-o", "--output", "--ca", "--cert", "--key", "--token-file");
+    private static final Set<String> GLOBAL_OPTIONS_WITH_VALUE = Set.of(
+            "--cluster", "--cluster-id", "--timeout", "-o", "--output", "--ca", "--cert", "--key", "--token-file");
 
     private Commands() {}
 

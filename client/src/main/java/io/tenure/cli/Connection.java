@@ -4,10 +4,12 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.security.Credentials;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Chooses the cluster's addresses, and keeps the client from one line of a shell to the next. */
 final class Connection implements AutoCloseable {
     static final String VARIABLE = "TENURE_CLUSTER";
+    static final String ID_VARIABLE = "TENURE_CLUSTER_ID";
     static final String LOCAL_ADDRESSES = "127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202";
 
     /** The value of the environment variable; null if it is not set. */
@@ -15,30 +17,45 @@ final class Connection implements AutoCloseable {
 
     private boolean usesVariable;
     private TenureClient client;
+    /** The options of that client, without the cluster that it has taken over from its predecessor. */
+    private ClientOptions requested;
 
     Connection(String variable) {
         this.variable = variable;
     }
 
     /**
-     * Returns a client with these options. A new client for the same addresses continues the session of the previous one.
+     * Returns a client with these options. A new client for the same addresses keeps the cluster and the session of the previous one.
      *
      * @param option the value of {@code --cluster}, or null
+     * @param clusterId the cluster to pin, or null
      * @throws IllegalArgumentException if the addresses, the timeout or the files of the credentials are invalid
      */
-    TenureClient client(String option, Duration timeout, Credentials credentials) {
+    TenureClient client(String option, String clusterId, Duration timeout, Credentials credentials) {
         // Loading the native transport takes longer than it can save in one command.
         ClientOptions wanted = addresses(option).withTimeout(timeout).withNativeTransport(false);
+        wanted = clusterId == null ? wanted : wanted.withClusterId(clusterId);
         if (client == null) {
             client = TenureClient.connect(wanted, credentials);
-        } else if (!wanted.equals(client.options()) || !credentials.equals(client.credentials())) {
-            long seen = client.options().addresses().equals(wanted.addresses()) ? client.sessionIndex() : 0;
-            TenureClient next = TenureClient.connect(wanted, credentials); // If this fails, the shell keeps its client.
+        } else if (!wanted.equals(requested) || !credentials.equals(client.credentials())) {
+            boolean continues = requested.addresses().equals(wanted.addresses())
+                    && requested.clusterId().equals(wanted.clusterId());
+            long seen = continues ? client.sessionIndex() : 0;
+            ClientOptions options =
+                    continues ? client.clusterId().map(wanted::withClusterId).orElse(wanted) : wanted;
+            TenureClient next =
+                    TenureClient.connect(options, credentials); // If this fails, the shell keeps its client.
             client.close();
             client = next;
             client.continueSession(seen);
         }
+        requested = wanted;
         return client;
+    }
+
+    /** The client of the last command that needed one. */
+    Optional<TenureClient> current() {
+        return Optional.ofNullable(client);
     }
 
     private ClientOptions addresses(String option) {

@@ -38,7 +38,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             return Kv.UNKNOWN;
         }
         if (failure instanceof NotDoneException) {
-            line.getErr().println(message + connection.origin());
+            String advice = message.contains("knows no leader") ? "; run 'kv health' for the next step" : "";
+            line.getErr().println(message + advice + connection.origin());
             return Kv.NOT_DONE;
         }
         if (failure instanceof DeniedException) {

@@ -11,9 +11,11 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -94,6 +96,14 @@ public final class Kv implements Callable<Integer> {
             })
     private String cluster;
 
+    /** Null if the option is not given. */
+    @Option(
+            names = "--cluster-id",
+            scope = ScopeType.INHERIT,
+            paramLabel = "ID",
+            description = "Use only this cluster (default: " + Connection.ID_VARIABLE + ").")
+    private String clusterId;
+
     @Option(
             names = "--timeout",
             scope = ScopeType.INHERIT,
@@ -126,6 +136,8 @@ public final class Kv implements Callable<Integer> {
     private final Map<String, String> shellOptions = new HashMap<>();
     /** Whether the current command has changed something. */
     private boolean hasWritten;
+
+    private final Set<String> printedWarnings = new HashSet<>();
 
     private Kv(Map<String, String> environment, InputStream in, CommandOutput out, PrintWriter err) {
         this.environment = environment;
@@ -165,9 +177,11 @@ public final class Kv implements Callable<Integer> {
     int execute(String... words) {
         hasWritten = false;
         cluster = null;
+        clusterId = null;
         credentialOptions = new CredentialOptions();
         parser = newParser(words);
         int code = parser.execute(words);
+        connection.current().ifPresent(this::printWarningsOf);
         if (code != DONE || out.failure().isEmpty()) {
             return code;
         }
@@ -214,9 +228,22 @@ public final class Kv implements Callable<Integer> {
     /** Returns a client with the options of the current command. */
     TenureClient client() {
         try {
-            return connection.client(cluster, timeout, credentials());
+            return connection.client(cluster, pinnedCluster(), timeout, credentials());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(parser, e.getMessage(), e);
+        }
+    }
+
+    private String pinnedCluster() {
+        return clusterId == null ? environment.get(Connection.ID_VARIABLE) : clusterId;
+    }
+
+    /** Prints each warning about another cluster once. */
+    void printWarningsOf(TenureClient client) {
+        for (String warning : client.clusterWarnings()) {
+            if (printedWarnings.add(warning)) {
+                err.println("kv: warning: " + warning);
+            }
         }
     }
 
@@ -244,13 +271,14 @@ public final class Kv implements Callable<Integer> {
         } else {
             client().getAll(List.of()); // A user may lack the right to read any particular key.
         }
-        return connection.client(cluster, LONG_COMMAND_TIMEOUT, credentials());
+        return connection.client(cluster, pinnedCluster(), LONG_COMMAND_TIMEOUT, credentials());
     }
 
     /** Makes the current global options the defaults of all later commands. */
     void enterShell() {
         environment = credentialOptions.over(environment);
         shellOptions.put("--cluster", cluster);
+        shellOptions.put("--cluster-id", clusterId);
         shellOptions.put("--timeout", timeout.toMillis() + "ms");
         shellOptions.put("--output", format.name().toLowerCase(Locale.ROOT));
     }

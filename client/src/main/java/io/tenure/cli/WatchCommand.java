@@ -4,6 +4,7 @@ import io.tenure.client.Changes;
 import io.tenure.client.KeyEntry;
 import io.tenure.client.KeyRange;
 import io.tenure.client.NotDoneException;
+import io.tenure.client.TenureClient;
 import io.tenure.client.Watch;
 import io.tenure.client.WatchPosition;
 import java.io.IOException;
@@ -57,6 +58,7 @@ final class WatchCommand extends Subcommand {
     public Integer call() throws IOException {
         Watch watch = begin();
         long startNanos = System.nanoTime();
+        TenureClient client = kv.client();
         long printed = 0;
         // A position or a cluster that is wrong from the start is not waited for.
         boolean wasAnswered = false;
@@ -68,6 +70,7 @@ final class WatchCommand extends Subcommand {
                 if (!wasAnswered || changes.isResync() || !before.equals(changes.position())) {
                     print(changes);
                 }
+                kv.printWarningsOf(client);
                 wasAnswered = true;
                 printed += changes.entries().size();
                 isOver = changes.isComplete()

@@ -12,12 +12,14 @@ import io.tenure.client.driver.RequestDriver;
 import io.tenure.client.logic.RequestLogic;
 import io.tenure.client.logic.Result;
 import io.tenure.protocol.Channels;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.HelloReply;
 import io.tenure.protocol.tls.Dialer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +40,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private static final String CLOSED = "the client was closed";
 
     /** What a client has learned about its cluster. */
-    private record KnownCluster(String id, List<String> addresses, boolean haveMembersChanged) {}
+    private record KnownCluster(List<String> addresses, boolean haveMembersChanged) {}
 
     private final ClientOptions options;
     /** Null without TLS. */
@@ -59,6 +62,10 @@ final class ClientLoop implements RequestDriver.Owner {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong outstandingBytes = new AtomicLong();
     private final AtomicLong sessionIndex;
+    /** Null until the cluster is pinned or has served a request. A background client shares it with its parent. */
+    private final AtomicReference<ClusterIdentity> identity;
+
+    private volatile List<String> clusterWarnings = List.of();
     private volatile KnownCluster known;
     private volatile boolean closed;
 
@@ -76,6 +83,10 @@ final class ClientLoop implements RequestDriver.Owner {
         this.options = options;
         this.parent = parent;
         sessionIndex = parent == null ? new AtomicLong() : parent.sessionIndex;
+        identity = parent == null
+                ? new AtomicReference<>(
+                        options.clusterId().map(ClusterIdentity::parse).orElse(null))
+                : parent.identity;
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
@@ -89,6 +100,8 @@ final class ClientLoop implements RequestDriver.Owner {
         // Even a client that is not used yet must follow the members, or its first call may find all its addresses
         // gone.
         loop.execute(() -> run(() -> {
+            logic.surveyFirst();
+            adoptIdentity();
             logic.refreshMembers(now());
             onInput();
         }));
@@ -248,6 +261,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private void takeCalls() {
         isTurnDue.set(false);
         logic.see(sessionIndex.get());
+        adoptIdentity();
         if (parent != null) {
             adopt(parent.known);
         }
@@ -267,7 +281,7 @@ final class ClientLoop implements RequestDriver.Owner {
             return;
         }
         adopted = cluster;
-        logic.expectCluster(cluster.id());
+
         for (String address : cluster.addresses()) {
             if (!logic.addresses().contains(address)) {
                 logic.status(now(), address, deadlineNanos()); // Adds the address; the response is not needed.
@@ -283,7 +297,7 @@ final class ClientLoop implements RequestDriver.Owner {
         }
         driver.flush(Long.MAX_VALUE);
         if (known != null && knownVersion != logic.addressesVersion()) {
-            publish(known.id());
+            publish();
         }
         long at = logic.wakeAt();
         if (at < wakeAtNanos) {
@@ -310,6 +324,9 @@ final class ClientLoop implements RequestDriver.Owner {
         if (call != null) {
             release(call);
             continueSession(logic.seenIndex());
+            if (identity.get() == null) {
+                publishIdentity();
+            }
             call.finish(result);
             Thread.interrupted(); // An interrupt that a callback left must not reach other callbacks or sockets.
         }
@@ -317,12 +334,44 @@ final class ClientLoop implements RequestDriver.Owner {
 
     @Override
     public void onConnected(HelloReply hello) {
-        publish(known == null ? hello.getClusterId() : known.id());
+        publish();
+        publishIdentity();
+        List<String> warnings = logic.clusterWarnings();
+        for (String warning : warnings) {
+            if (!clusterWarnings.contains(warning)) {
+                log().warn("{}; the client ignores that address", warning);
+            }
+        }
+        clusterWarnings = List.copyOf(warnings);
     }
 
-    private void publish(String clusterId) {
+    private void adoptIdentity() {
+        if (logic.cluster() == null && identity.get() != null) {
+            logic.expectCluster(now(), identity.get());
+        }
+    }
+
+    private void publishIdentity() {
+        ClusterIdentity shared = identity.get();
+        ClusterIdentity own = logic.cluster();
+        if (own != null && (shared == null || shared.matches(own))) {
+            identity.compareAndSet(shared, shared == null ? own : shared.completedBy(own));
+        }
+    }
+
+    /** Any thread. */
+    Optional<String> clusterId() {
+        return Optional.ofNullable(identity.get()).map(ClusterIdentity::toString);
+    }
+
+    /** Any thread. */
+    List<String> clusterWarnings() {
+        return clusterWarnings;
+    }
+
+    private void publish() {
         knownVersion = logic.addressesVersion();
-        known = new KnownCluster(clusterId, logic.addresses(), logic.haveMembersChanged());
+        known = new KnownCluster(logic.addresses(), logic.haveMembersChanged());
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.tenure.client;
 
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The options of a {@link TenureClient}. Start with {@link #of}; each {@code with} method returns a modified copy.
@@ -16,6 +18,7 @@ import java.util.Objects;
  * @param outstandingMax the maximum number of calls in flight. A further call fails at once. The default is 16,384.
  * @param outstandingBytesMax the maximum size of the keys and values of all calls in flight. The default is 64 MiB.
  * @param nativeTransport whether to use epoll where it is available, which takes a moment to load. The default is true.
+ * @param clusterId the only cluster that the client may use; see {@link #withClusterId}. The default is empty.
  */
 public record ClientOptions(
         List<String> addresses,
@@ -24,7 +27,8 @@ public record ClientOptions(
         ReadMode readMode,
         int outstandingMax,
         long outstandingBytesMax,
-        boolean nativeTransport) {
+        boolean nativeTransport,
+        Optional<String> clusterId) {
     private static final Duration LONGEST = Duration.ofDays(1);
 
     /**
@@ -38,12 +42,33 @@ public record ClientOptions(
             throw new IllegalArgumentException("no address given; use the form host:port,host:port");
         }
         addresses.forEach(HostPort::parse);
+        Objects.requireNonNull(clusterId, "clusterId is null").ifPresent(ClusterIdentity::parse);
         checkTime("timeout", timeout);
         checkTime("attemptTimeout", attemptTimeout);
         Objects.requireNonNull(readMode, "readMode is null");
         if (outstandingMax < 1 || outstandingBytesMax < 1) {
             throw new IllegalArgumentException("outstandingMax and outstandingBytesMax must be at least 1");
         }
+    }
+
+    /** Creates options that pin no cluster. */
+    public ClientOptions(
+            List<String> addresses,
+            Duration timeout,
+            Duration attemptTimeout,
+            ReadMode readMode,
+            int outstandingMax,
+            long outstandingBytesMax,
+            boolean nativeTransport) {
+        this(
+                addresses,
+                timeout,
+                attemptTimeout,
+                readMode,
+                outstandingMax,
+                outstandingBytesMax,
+                nativeTransport,
+                Optional.empty());
     }
 
     /**
@@ -76,19 +101,40 @@ public record ClientOptions(
     /** Returns a copy with the given {@link #timeout}, which must be from 1 ms to 1 day. */
     public ClientOptions withTimeout(Duration newTimeout) {
         return new ClientOptions(
-                addresses, newTimeout, attemptTimeout, readMode, outstandingMax, outstandingBytesMax, nativeTransport);
+                addresses,
+                newTimeout,
+                attemptTimeout,
+                readMode,
+                outstandingMax,
+                outstandingBytesMax,
+                nativeTransport,
+                clusterId);
     }
 
     /** Returns a copy with the given {@link #attemptTimeout}, which must be from 1 ms to 1 day. */
     public ClientOptions withAttemptTimeout(Duration newAttemptTimeout) {
         return new ClientOptions(
-                addresses, timeout, newAttemptTimeout, readMode, outstandingMax, outstandingBytesMax, nativeTransport);
+                addresses,
+                timeout,
+                newAttemptTimeout,
+                readMode,
+                outstandingMax,
+                outstandingBytesMax,
+                nativeTransport,
+                clusterId);
     }
 
     /** Returns a copy with the given default {@link #readMode}. */
     public ClientOptions withReadMode(ReadMode newReadMode) {
         return new ClientOptions(
-                addresses, timeout, attemptTimeout, newReadMode, outstandingMax, outstandingBytesMax, nativeTransport);
+                addresses,
+                timeout,
+                attemptTimeout,
+                newReadMode,
+                outstandingMax,
+                outstandingBytesMax,
+                nativeTransport,
+                clusterId);
     }
 
     /** Returns a copy with the given limits on the number and the bytes of calls in flight. Both must be at least 1. */
@@ -100,13 +146,40 @@ public record ClientOptions(
                 readMode,
                 newOutstandingMax,
                 newOutstandingBytesMax,
-                nativeTransport);
+                nativeTransport,
+                clusterId);
     }
 
     /** Returns a copy that does or does not use epoll where it is available. */
     public ClientOptions withNativeTransport(boolean newNativeTransport) {
         return new ClientOptions(
-                addresses, timeout, attemptTimeout, readMode, outstandingMax, outstandingBytesMax, newNativeTransport);
+                addresses,
+                timeout,
+                attemptTimeout,
+                readMode,
+                outstandingMax,
+                outstandingBytesMax,
+                newNativeTransport,
+                clusterId);
+    }
+
+    /**
+     * Returns a copy that pins the cluster. The client then ignores the nodes of any other cluster, and logs a warning about them.
+     *
+     * @param newClusterId the setting {@code clusterId} of the nodes. To tell two clusters with one name apart, use the identity that
+     *     {@code kv status} prints.
+     * @throws IllegalArgumentException if it has neither form
+     */
+    public ClientOptions withClusterId(String newClusterId) {
+        return new ClientOptions(
+                addresses,
+                timeout,
+                attemptTimeout,
+                readMode,
+                outstandingMax,
+                outstandingBytesMax,
+                nativeTransport,
+                Optional.of(Objects.requireNonNull(newClusterId, "clusterId is null")));
     }
 
     private static void checkTime(String name, Duration time) {

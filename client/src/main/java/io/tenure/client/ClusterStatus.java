@@ -3,6 +3,7 @@ package io.tenure.client;
 import io.tenure.protocol.TenureVersion;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +13,31 @@ import java.util.TreeMap;
 /**
  * The status that each known node reported, at about the same time.
  *
- * @param cluster the cluster ID, or an empty string if no node responded
+ * @param cluster the cluster ID, or an empty string if no node responded or the nodes belong to several clusters
  * @param leader the ID of the leader with the highest term, or empty if no node is the leader
  * @param nodes the nodes in the order of their IDs, followed by those whose ID is unknown
  * @param placement the leader's estimate of client latency with each node as leader, or empty if it reported none
+ * @param voters the IDs of the members that vote, as far as the nodes have reported them
+ * @param addressesByCluster the addresses that responded, by the identity of their cluster. With more than one entry, the nodes are in the
+ *     order of their addresses, and there is no leader.
  */
-public record ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes, Optional<Placement> placement) {
-    /** Copies the list of nodes. */
+public record ClusterStatus(
+        String cluster,
+        OptionalInt leader,
+        List<Node> nodes,
+        Optional<Placement> placement,
+        List<Integer> voters,
+        Map<String, List<String>> addressesByCluster) {
+    /** Copies the collections. */
     public ClusterStatus {
         nodes = List.copyOf(nodes);
+        voters = List.copyOf(voters);
+        addressesByCluster = Collections.unmodifiableMap(new LinkedHashMap<>(addressesByCluster));
+    }
+
+    /** Creates a status without voters and cluster identities. */
+    public ClusterStatus(String cluster, OptionalInt leader, List<Node> nodes, Optional<Placement> placement) {
+        this(cluster, leader, nodes, placement, List.of(), Map.of());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tenure.client;
 
 import io.tenure.client.logic.Result;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.NamedNumbers;
 import io.tenure.protocol.proto.Member;
 import io.tenure.protocol.proto.MemberRole;
@@ -206,7 +207,31 @@ final class StatusRound {
         }
     }
 
+    private static Map<String, List<String>> clustersIn(Map<String, Result> results) {
+        Map<String, ClusterIdentity> byAddress = new LinkedHashMap<>();
+        results.forEach((address, result) -> {
+            if (result instanceof Result.Status answer) {
+                byAddress.put(address, ClusterIdentity.of(answer.status()));
+            }
+        });
+        return ClusterIdentity.group(byAddress);
+    }
+
+    /** The IDs, terms and member lists of different clusters cannot be combined, so each address gets its own row. */
+    private static ClusterStatus ofSeveralClusters(Map<String, Result> results) {
+        List<ClusterStatus.Node> nodes = new ArrayList<>();
+        results.forEach((address, result) -> nodes.add(
+                result instanceof Result.Status answer
+                        ? reachable(address, answer.status().getRole(), answer.status())
+                        : unreachable(OptionalInt.empty(), address, result)));
+        return new ClusterStatus("", OptionalInt.empty(), nodes, Optional.empty(), List.of(), clustersIn(results));
+    }
+
     private static ClusterStatus summary(Map<String, Result> results, List<String> given) {
+        Map<String, List<String>> clusters = clustersIn(results);
+        if (clusters.size() > 1) {
+            return ofSeveralClusters(results);
+        }
         Members members = Members.of(results);
         Map<Integer, ClusterStatus.Node> known = new TreeMap<>();
         results.forEach((address, result) -> {
@@ -236,7 +261,12 @@ final class StatusRound {
                 statuses(results).map(NodeStatus::getClusterId).findFirst().orElse(""),
                 leader.map(status -> OptionalInt.of(status.getNodeId())).orElse(OptionalInt.empty()),
                 nodes,
-                leader.filter(NodeStatus::hasPlacement).map(status -> placement(status.getPlacement())));
+                leader.filter(NodeStatus::hasPlacement).map(status -> placement(status.getPlacement())),
+                members.byId().values().stream()
+                        .filter(member -> member.getRole() != MemberRole.LEARNER)
+                        .map(Member::getNodeId)
+                        .toList(),
+                clusters);
     }
 
     private static ClusterStatus.Node unreachable(OptionalInt id, String address, Result result) {
@@ -247,6 +277,10 @@ final class StatusRound {
     }
 
     private static List<SlowWrite> slowest(Map<String, Result> results) {
+        Map<String, List<String>> clusters = clustersIn(results);
+        if (clusters.size() > 1) {
+            throw new NotDoneException("not done: " + ClusterIdentity.describeConflict(clusters));
+        }
         // A node may have answered under two addresses.
         Map<Integer, NodeStatus> nodes = new HashMap<>();
         Set<String> reasons = new LinkedHashSet<>();

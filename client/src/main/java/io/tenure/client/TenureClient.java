@@ -504,6 +504,19 @@ public final class TenureClient implements AutoCloseable {
         return new MemberRequests(loop, this::await).check();
     }
 
+    /**
+     * Returns the identity of the cluster that this client stays with, in the form of {@link ClientOptions#withClusterId}. It is empty until a
+     * request other than {@link #status} has been served, unless the options pin the cluster.
+     */
+    public Optional<String> clusterId() {
+        return loop.clusterId();
+    }
+
+    /** Returns a sentence for each address that this client ignores because it has led to another cluster. They are also logged. */
+    public List<String> clusterWarnings() {
+        return loop.clusterWarnings();
+    }
+
     private static int requireNode(int node) {
         if (node < 0) {
             throw new InvalidRequestException("there is no node " + node, -1, -1);

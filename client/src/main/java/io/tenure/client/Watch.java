@@ -5,6 +5,7 @@ import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.ClientReply;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -38,6 +39,7 @@ public final class Watch {
      * Waits for the next changes. If nothing changes for about a second, it returns a result without entries.
      *
      * @throws NotDoneException if no node could serve the watch within the client's timeout. No changes are lost; call it again.
+     * @throws InvalidRequestException if another cluster has taken the place of the client's. Start a new client and a new watch.
      * @throws DeniedException if the client may not read the whole range, or no longer may
      * @throws IllegalStateException if another call on this watch is in progress
      */
@@ -49,6 +51,8 @@ public final class Watch {
                 changes = take(client.readSpan(logic.request()));
             }
             return changes;
+        } catch (NotDoneException e) {
+            throw endIfGone(e);
         } finally {
             isAsked.set(false);
         }
@@ -70,10 +74,26 @@ public final class Watch {
     }
 
     private CompletableFuture<Changes> ask() {
-        return client.readSpanAsync(logic.request()).thenCompose(reply -> {
-            Changes changes = take(reply);
-            return changes == null ? ask() : CompletableFuture.completedFuture(changes);
-        });
+        return client.readSpanAsync(logic.request())
+                .exceptionally(Watch::rethrow)
+                .thenCompose(reply -> {
+                    Changes changes = take(reply);
+                    return changes == null ? ask() : CompletableFuture.completedFuture(changes);
+                });
+    }
+
+    private static ClientReply rethrow(Throwable failure) {
+        throw new CompletionException(failure instanceof NotDoneException notDone ? endIfGone(notDone) : failure);
+    }
+
+    /** Callers repeat a watch after a {@link NotDoneException}, which would go on for ever. */
+    private static TenureException endIfGone(NotDoneException failure) {
+        return failure.isClusterGone()
+                ? new InvalidRequestException(
+                        "the watch has ended, because its cluster is gone; " + failure.getMessage(),
+                        failure.node(),
+                        failure.term())
+                : failure;
     }
 
     private void begin() {

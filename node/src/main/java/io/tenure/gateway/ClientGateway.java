@@ -10,6 +10,7 @@ import io.tenure.model.CommitTimes;
 import io.tenure.model.Reply;
 import io.tenure.model.Response;
 import io.tenure.model.WritesDone;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.SetFrame;
 import io.tenure.protocol.proto.BackupRequest;
@@ -70,6 +71,7 @@ public final class ClientGateway implements Stage {
     /** Election timeouts without word of a leader, after which watchers are sent elsewhere. */
     private static final int CUT_OFF_TIMEOUTS = 3;
 
+    private final ClusterView cluster;
     private final Clock clock;
     private final RequestGate gate;
     private final ClientQueues queues;
@@ -139,6 +141,7 @@ public final class ClientGateway implements Stage {
             Access access,
             RequestListener listener) {
         this.gate = new RequestGate(access);
+        this.cluster = cluster;
         this.clock = clock;
         this.queues = queues;
         this.replica = replica;
@@ -355,6 +358,14 @@ public final class ClientGateway implements Stage {
         return replica.store().appliedIndex() >= 0;
     }
 
+    /** What this node knows of its cluster's identity. */
+    public ClusterIdentity clusterIdentity() {
+        return new ClusterIdentity(
+                cluster.clusterId(),
+                replica.store().restoredAt(),
+                cluster.members().committed().clusterUid());
+    }
+
     /** What it has counted. */
     public GatewayMeter meter() {
         return meter;
@@ -535,7 +546,9 @@ public final class ClientGateway implements Stage {
         }
         List<SlowWrite> slowWrites = request.getSlowWrites() ? recorder.slowest(now()) : List.of();
         NodeReport report = request.hasReport() ? reports.report(request.getReport(), responses.status()) : null;
-        respond(client, responses.nodeStatus(id, slowWrites, report, gate.isMonitor()));
+        ClientReply.Builder reply = responses.nodeStatus(id, slowWrites, report, gate.isMonitor()).toBuilder();
+        clusterIdentity().addTo(reply.getStatusBuilder());
+        respond(client, reply.build());
     }
 
     private void onOpenSession(Client client, long id) {

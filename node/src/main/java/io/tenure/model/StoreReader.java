@@ -1,5 +1,7 @@
 package io.tenure.model;
 
+import io.tenure.protocol.ClusterIdentity;
+
 /** The read-only view of the store. Any thread may use it. */
 public interface StoreReader {
     /** All entries up to here are visible to {@link #find}. */
@@ -65,5 +67,10 @@ public interface StoreReader {
         public long reflectedIndex() {
             return reflectedIndex;
         }
+    }
+
+    /** The index at which the cluster was restored or recovered, or 0 if it never was. It is unknown while the store has no data. */
+    default long restoredAt() {
+        return ClusterIdentity.UNKNOWN;
     }
 }

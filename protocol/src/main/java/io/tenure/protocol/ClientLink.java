@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
 public final class ClientLink implements Link {
     /** Who wants to know. Not called after {@link #close()}. */
     public interface Listener {
+        /** The host has accepted the connection, and the handshake follows. */
+        default void reached(int connection) {}
+
         void connected(int connection, HelloReply hello);
 
         void disconnected(int connection, String reason);
@@ -95,6 +98,8 @@ public final class ClientLink implements Link {
         opening.addListener((ChannelFutureListener) future -> {
             if (!future.isSuccess()) {
                 lost(future.channel(), explain(future.cause()));
+            } else if (!closed) {
+                listener.reached(connection);
             }
         });
         if (!untried.isEmpty()) {

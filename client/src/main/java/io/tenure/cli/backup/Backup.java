@@ -10,6 +10,7 @@ import io.tenure.client.TenureClient;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.protocol.BackupHeader;
 import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.BackupReply;
 import io.tenure.protocol.proto.BackupRequest;
@@ -78,9 +79,7 @@ public final class Backup {
         for (ClusterStatus.Node node : nodes) {
             try (BlockingLink link = new BlockingLink(client.options().timeout(), dialer)) {
                 HelloReply hello = link.connect(HostPort.parse(node.address()));
-                if (!hello.getClusterId().equals(status.cluster())) {
-                    throw new IOException("it belongs to cluster " + hello.getClusterId());
-                }
+                ClusterIdentity.parse(client.clusterId().orElseThrow()).require(hello);
                 output.begin(new BackupHeader(status.cluster(), begin));
                 download(link, index);
                 BackupOutput.Contents contents = output.verify();

@@ -5,6 +5,7 @@ import io.tenure.client.ClientOptions;
 import io.tenure.client.driver.CredentialFiles;
 import io.tenure.client.security.Credentials;
 import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.HelloReply;
@@ -31,6 +32,9 @@ public record SizeLimits(int keyBytesMax, int valueBytesMax) {
         for (String address : cluster.addresses()) {
             try (BlockingLink link = new BlockingLink(cluster.timeout(), dialer)) {
                 HelloReply hello = link.connect(HostPort.parse(address));
+                if (cluster.clusterId().isPresent()) {
+                    ClusterIdentity.parse(cluster.clusterId().get()).require(hello);
+                }
                 return new SizeLimits(keyBytesMax(link, hello.getKeyBytesMax()), hello.getValueBytesMax());
             } catch (IOException e) {
                 failures.add(address + ": " + e.getMessage());

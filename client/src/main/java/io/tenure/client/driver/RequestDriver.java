@@ -160,6 +160,11 @@ public final class RequestDriver implements ClientLink.Listener {
     }
 
     @Override
+    public void reached(int connection) {
+        logic.reached(connection);
+    }
+
+    @Override
     public void connected(int connection, HelloReply hello) {
         owner.run(() -> {
             logic.connected(owner.now(), connection, hello);

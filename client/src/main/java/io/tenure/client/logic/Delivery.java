@@ -5,6 +5,7 @@ import io.tenure.client.logic.Operation.State;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.Outcome;
 import io.tenure.protocol.proto.ReadMode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ final class Delivery {
     final KnownNodes known;
     final LeaderSearch search;
     final MemberRefresh refresh;
+    final ClusterChoice choice;
     final SessionNumbers numbers = new SessionNumbers();
 
     private final long attemptTimeoutNanos;
@@ -40,6 +42,7 @@ final class Delivery {
 
     private List<Action> actions = new ArrayList<>();
     private long lastTurnNanos = Long.MIN_VALUE;
+    private boolean isSurveying;
     private long lastOperation;
     private long lastRequest;
     private int lastConnection;
@@ -51,6 +54,7 @@ final class Delivery {
         known = new KnownNodes(addresses);
         search = new LeaderSearch(known, attemptTimeoutNanos, random);
         refresh = new MemberRefresh(this, known, attemptTimeoutNanos);
+        choice = new ClusterChoice(this, known);
         nearest = new Nearest(search.nodes());
         silence = new Silence(this, search, attemptTimeoutNanos);
         denials = new ConnectionDenials(search.nodes());
@@ -147,7 +151,22 @@ final class Delivery {
             // The node that responded last may only have pointed to a leader that denies the client.
             operation.lastCause += "; " + denied;
         }
-        end(operation, isOwn(operation) ? null : Outcomes.failed(operation, because, search.trouble()));
+        end(operation, isOwn(operation) ? null : failure(operation, because));
+    }
+
+    private Result failure(Operation operation, String because) {
+        if (operation.kind != OperationCase.STATUS) {
+            String gone = choice.whyGone();
+            if (gone != null) {
+                operation.lastCause = gone;
+                return Outcomes.failed(operation, because, gone).withClusterGone();
+            }
+            if (operation.lastCause != null && operation.lastRefusal != Outcome.DISK_FULL) {
+                // Without a majority, the cause is not the node that responded last, but those that are down.
+                operation.lastCause += search.unreachable(operation.lastCause);
+            }
+        }
+        return Outcomes.failed(operation, because, search.trouble());
     }
 
     private boolean isOwn(Operation operation) {
@@ -316,6 +335,9 @@ final class Delivery {
 
     /** Follows the member list in a node's status. */
     void onStatus(long now, ClientReply reply) {
+        if (choice.conflict() != null) {
+            return;
+        }
         int before = known.version();
         boolean hadHolders = !known.holders().isEmpty();
         known.onStatus(reply);
@@ -356,7 +378,30 @@ final class Delivery {
         }
         silence.judge(now);
         refresh.turn(now);
-        dispatch(now);
+        if (mayDispatch(now)) {
+            dispatch(now);
+        }
+    }
+
+    /** Holds requests back, or ends them, while it is unclear which cluster they are for. */
+    private boolean mayDispatch(long now) {
+        isSurveying = false;
+        if (choice.chosen() != null) {
+            return true;
+        }
+        String conflict = choice.conflict();
+        for (Operation operation : timers.all()) {
+            if (operation.kind == OperationCase.STATUS) {
+                continue;
+            }
+            if (conflict == null) {
+                isSurveying = choice.survey(now);
+                break;
+            }
+            operation.note(-1, -1, conflict);
+            end(operation, isOwn(operation) ? null : Outcomes.failed(operation, "stopped", conflict));
+        }
+        return conflict == null && !isSurveying;
     }
 
     long wakeAt() {
@@ -370,6 +415,7 @@ final class Delivery {
                         node.availableAtNanos()); // It may serve before the connection that the reads wait for opens.
             }
         }
+        at = isSurveying ? Math.min(at, choice.surveyEndNanos()) : at;
         boolean isPaused = !ready.isEmpty() && search.resumeAtNanos() > lastTurnNanos;
         return isPaused ? Math.min(at, search.resumeAtNanos()) : at;
     }

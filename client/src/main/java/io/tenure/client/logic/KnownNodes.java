@@ -106,6 +106,16 @@ final class KnownNodes {
         }
     }
 
+    /** The member list may be that of another cluster. */
+    void forgetMembers() {
+        selfReported.clear();
+        members = Map.of();
+        holders = Set.of();
+        configurationIndex = 0;
+        nextNodeId = 0;
+        nodes.forEach(node -> setRetired(node, !node.isGiven));
+    }
+
     /** Uses this member list from now on, in place of the given addresses and the lists in status responses. */
     void supply(Map<Integer, String> addressesById) {
         isSupplied = true;

@@ -119,6 +119,11 @@ final class LeaderSearch {
         proven = newProven;
     }
 
+    /** Asks this node next, because it is the only one that is connected. */
+    void prefer(Node node) {
+        aim(node, false);
+    }
+
     /** The node answered as only a leader does. A late answer doesn't depose a leader that is known to be one. */
     void leads(Node node, long term) {
         if (term < leaderTerm) {
@@ -191,6 +196,17 @@ final class LeaderSearch {
     /** Whether nodes have denied being the leader for at least this long. */
     boolean hasSearchedFor(long now, long nanos) {
         return isSearching && now - searchingSinceNanos >= nanos;
+    }
+
+    /** A suffix that names the nodes to which the client cannot connect, other than the one that {@code cause} is about. */
+    String unreachable(String cause) {
+        StringBuilder text = new StringBuilder();
+        for (Node node : nodes) {
+            if (node.lastError != null && node.denial == null && !node.isRetired && !cause.contains(node.lastError)) {
+                text.append("; ").append(node.lastError);
+            }
+        }
+        return text.toString();
     }
 
     /** Why no node serves, for a person. */

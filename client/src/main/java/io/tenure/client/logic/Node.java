@@ -1,5 +1,6 @@
 package io.tenure.client.logic;
 
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import io.tenure.protocol.proto.HelloReply;
 import java.util.LinkedHashMap;
@@ -40,6 +41,17 @@ final class Node {
     boolean isGiven;
     /** Whether the address no longer leads to a member, so that it is never chosen for a request. */
     boolean isRetired;
+
+    /** What the node has stated about its cluster. Valid while it is connected. */
+    ClusterIdentity cluster;
+    /** Whether the address has ever led to the client's chosen cluster. */
+    boolean hasBelonged;
+    /** A warning if the address last led to another cluster, or null. */
+    String foreign;
+
+    long foreignSinceNanos;
+    /** While connecting: whether the host has accepted the connection, so that only the handshake is missing. */
+    boolean isReached;
 
     State state = State.IDLE;
     /** Meaningless while idle. */
@@ -153,6 +165,7 @@ final class Node {
         state = State.CONNECTING;
         connectingSinceNanos = now;
         connectingAttempts = 1;
+        isReached = false;
         connection = newConnection;
         giveUpAtNanos = newGiveUpAtNanos;
     }

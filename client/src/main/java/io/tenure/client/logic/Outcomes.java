@@ -243,7 +243,9 @@ final class Outcomes {
     /** An answer other than DONE, in a sentence. */
     static String explain(Node node, ClientReply reply) {
         String who = node.name() + " (term " + reply.getTerm() + ") ";
-        String more = reply.getReason().isEmpty() ? "" : ": " + reply.getReason();
+        boolean addsNothing = reply.getReason().isEmpty()
+                || reply.getReason().equals("node " + reply.getNodeId() + " is not the leader");
+        String more = addsNothing ? "" : ": " + reply.getReason();
         return switch (reply.getOutcome()) {
             case NOT_LEADER ->
                 who

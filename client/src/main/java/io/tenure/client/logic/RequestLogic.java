@@ -2,6 +2,7 @@ package io.tenure.client.logic;
 
 import com.google.protobuf.ByteString;
 import io.tenure.client.logic.Result.Failure;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.CheckRequest;
 import io.tenure.protocol.proto.ClientReply;
@@ -16,6 +17,7 @@ import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.protocol.proto.UsersRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -41,7 +43,7 @@ public final class RequestLogic {
 
     private final Delivery delivery;
     private final RandomGenerator random;
-    private String clusterId = "";
+
     private String closedBecause;
     /** Largest index that an answer to a read or a write told of. */
     private long seenIndex;
@@ -283,24 +285,49 @@ public final class RequestLogic {
         return false;
     }
 
-    /** Hangs up on nodes of any other cluster; without this, the first node that answers says which one it is. */
-    public void expectCluster(String id) {
-        clusterId = id;
+    /** Hangs up on nodes of any other cluster. Without this, the first request that is served decides the cluster. */
+    public void expectCluster(long now, ClusterIdentity cluster) {
+        delivery.choice.choose(now, cluster);
+    }
+
+    /** Connects to all addresses before the first request, to notice if they lead to different clusters. */
+    public void surveyFirst() {
+        delivery.choice.surveyFirst();
+    }
+
+    /** The cluster that was expected or has served a request, or null. */
+    public ClusterIdentity cluster() {
+        return delivery.choice.chosen();
+    }
+
+    /** A sentence for each address that is ignored because it has led to another cluster. */
+    public List<String> clusterWarnings() {
+        List<String> warnings = new ArrayList<>();
+        for (Node node : delivery.known.all()) {
+            if (node.foreign != null) {
+                warnings.add(node.foreign);
+            }
+        }
+        return warnings;
+    }
+
+    /** The host has accepted the connection, and the handshake is in progress. */
+    public void reached(int connection) {
+        Node node = delivery.search.nodeOf(connection);
+        if (node != null) {
+            node.isReached = true;
+        }
     }
 
     /** The connection stands and the node accepted the handshake; {@code hello} is its answer. */
     public void connected(long now, int connection, HelloReply hello) {
         Node node = delivery.search.nodeOf(connection);
-        if (node != null && node.state == Node.State.CONNECTING) {
-            if (clusterId.isEmpty() || clusterId.equals(hello.getClusterId())) {
-                clusterId = hello.getClusterId();
-                delivery.connected(now, node, hello);
-            } else {
-                String reason =
-                        "belongs to cluster " + hello.getClusterId() + ", but the other nodes belong to " + clusterId;
-                delivery.hangUp(now, node, reason);
-            }
+        if (node != null
+                && node.state == Node.State.CONNECTING
+                && delivery.choice.admit(now, node, ClusterIdentity.of(hello))) {
+            delivery.connected(now, node, hello);
         }
+
         wantTurn(now);
     }
 
@@ -332,13 +359,19 @@ public final class RequestLogic {
     /** An answer arrived. One that nobody waits for is ignored. */
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.search.nodeOf(connection);
-        if (node != null && node.state == Node.State.CONNECTED) {
+        if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
             Attempt attempt = delivery.take(now, node, reply.getId());
             if (attempt != null) {
                 answered(now, attempt, isOldFollower(attempt, reply) ? asNotLeader(reply) : reply);
             }
         }
         wantTurn(now);
+    }
+
+    /** A node may learn more of its cluster's identity after the handshake. */
+    private boolean isOfOwnCluster(long now, Node node, ClientReply reply) {
+        return !reply.hasStatus()
+                || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
     }
 
     /** Only the leader must know checks and requests about the members. It can, for example, remove a node that was never upgraded. */
@@ -506,6 +539,8 @@ public final class RequestLogic {
         }
         if (operation.kind == OperationCase.STATUS) {
             delivery.onStatus(now, reply);
+        } else {
+            delivery.choice.onServed(now, attempt.node());
         }
         if (operation.kind == OperationCase.OPEN_SESSION) {
             if (reply.getSession().getSession() == 0) {

@@ -64,9 +64,25 @@ public sealed interface Result {
      * @param reason for a person
      * @param writeId how to ask again; null unless the outcome is unknown
      * @param refusal what the last attempt was answered; unspecified if it was not
+     * @param isClusterGone whether another cluster has taken the place of the client's
      */
-    record Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal)
+    record Failed(
+            Failure failure,
+            int node,
+            long term,
+            String reason,
+            WriteId writeId,
+            Outcome refusal,
+            boolean isClusterGone)
             implements Result {
+        public Failed(Failure failure, int node, long term, String reason, WriteId writeId, Outcome refusal) {
+            this(failure, node, term, reason, writeId, refusal, false);
+        }
+
+        Failed withClusterGone() {
+            return new Failed(failure, node, term, reason, writeId, refusal, true);
+        }
+
         /** Where no node has refused. */
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId) {
             this(failure, node, term, reason, writeId, Outcome.OUTCOME_UNSPECIFIED);

@@ -47,7 +47,11 @@ final class KeyWait {
                 }
                 hasFailed = false;
             } catch (NotDoneException | OutcomeUnknownException e) {
-                if (KeepAlive.isDenial(e) || isOver() || Thread.currentThread().isInterrupted()) {
+                boolean isClusterGone = e instanceof NotDoneException notDone && notDone.isClusterGone();
+                if (KeepAlive.isDenial(e)
+                        || isClusterGone
+                        || isOver()
+                        || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 if (!hasFailed && !keepAlive.isClosed()) {

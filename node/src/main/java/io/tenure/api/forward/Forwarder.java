@@ -98,7 +98,7 @@ public final class Forwarder implements Stage {
                 TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS),
                 members.values().stream().map(HostPort::toString).toList(),
                 new SplittableRandom());
-        logic.expectCluster(cluster.clusterId());
+
         useMembers();
         driver = new RequestDriver(
                 logic, new Events(), network.channels(), ATTEMPT_MILLIS, network.resolver(), InetAddress::getAllByName);
@@ -258,6 +258,7 @@ public final class Forwarder implements Stage {
     private void useMembers() {
         Map<Integer, String> addresses = new HashMap<>();
         members.forEach((id, address) -> addresses.put(id, address.toString()));
+        logic.expectCluster(now(), gateway.clusterIdentity());
         logic.useMembers(now(), addresses);
     }
 

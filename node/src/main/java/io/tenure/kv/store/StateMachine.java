@@ -4,6 +4,7 @@ import io.tenure.model.ClusterState;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotValues;
 import io.tenure.model.StoreReader;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.raft.EntryId;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
@@ -37,6 +38,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private final AtomicLong transactionMark = new AtomicLong();
     private volatile long appliedIndex;
     private volatile long switchIndex;
+    private volatile long restoredAt;
     private volatile ClusterState cluster = ClusterState.NONE;
 
     /** Of what is set now. */
@@ -296,6 +298,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
+    /** The log of a restored cluster begins with a snapshot, so a node that has applied anything knows. */
+    @Override
+    public long restoredAt() {
+        return appliedIndex > 0 ? restoredAt : ClusterIdentity.UNKNOWN;
+    }
+
     /** The members and the users, as of the applied index or later. Any thread. */
     public ClusterState cluster() {
         return cluster;
@@ -452,6 +460,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     public void loadHeader(SnapshotHeader header) {
         switchIndex = header.switchIndex();
         cluster = header.cluster();
+        restoredAt = header.restoredAt();
     }
 
     /** The state is that of the snapshot at {@code index} now. */

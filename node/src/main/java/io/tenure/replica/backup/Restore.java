@@ -167,7 +167,10 @@ public final class Restore {
         requireClockAfter(
                 lastAsTime,
                 "the old cluster was itself restored at about " + lastAsTime.truncatedTo(ChronoUnit.SECONDS));
-        long wallMicros = TimeUnit.MILLISECONDS.toMicros(clock.millis());
+        // This index also tells apart the clusters that a script restores on several hosts at once.
+        Instant now = clock.instant();
+        long wallMicros =
+                TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(now.getNano());
         EntryId base = new EntryId(
                 Math.max(wallMicros, state.last().index() + 1), state.last().term());
         writeSnapshot(state, base);

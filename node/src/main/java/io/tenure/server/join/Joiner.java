@@ -154,6 +154,9 @@ public final class Joiner {
             }
             if (members != null) {
                 port.onClusterFound();
+                if (!pending.hasBegun()) {
+                    calls.survey();
+                }
                 members = calls.call(joinRequest(members, pending.begin(new SecureRandom())))
                         .orElse(null);
             }

@@ -1,6 +1,7 @@
 package io.tenure.server.join;
 
 import io.tenure.protocol.BlockingLink;
+import io.tenure.protocol.ClusterIdentity;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.ClientReply;
 import io.tenure.protocol.proto.ClientRequest;
@@ -19,21 +20,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Sends requests about members to the leader, which it finds through a list of client addresses. Not thread-safe. */
 final class LeaderCalls implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1500);
     private static final String OLD_RELEASE =
             "this node runs an older release; upgrade all nodes first (docs/upgrading.md)";
 
     private final String clusterId;
+    private final List<HostPort> given;
     private final Set<HostPort> addresses;
     private final Dialer dialer;
 
     /** What went wrong with each address in the last call. */
     private final Map<HostPort, String> problems = new LinkedHashMap<>();
+
+    /** The nodes with the right name that have responded. */
+    private final Map<String, ClusterIdentity> namesakes = new LinkedHashMap<>();
 
     private BlockingLink link;
     private HostPort linked;
@@ -41,6 +48,7 @@ final class LeaderCalls implements AutoCloseable {
     LeaderCalls(String clusterId, List<HostPort> addresses, Dialer dialer) {
         this.dialer = dialer;
         this.clusterId = clusterId;
+        this.given = addresses;
         this.addresses = new LinkedHashSet<>(addresses);
     }
 
@@ -75,6 +83,52 @@ final class LeaderCalls implements AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Greets all addresses that have not been tried, in parallel, so that a node does not join whichever of two clusters comes first.
+     *
+     * @throws JoinException if they lead to different clusters with the same name
+     */
+    void survey() {
+        Map<HostPort, CompletableFuture<Optional<ClusterIdentity>>> greetings = new LinkedHashMap<>();
+        for (HostPort address : given) {
+            if (!problems.containsKey(address) && !namesakes.containsKey(address.toString())) {
+                greetings.put(
+                        address,
+                        CompletableFuture.supplyAsync(
+                                () -> greet(address), task -> new Thread(task, "tenure-join-survey").start()));
+            }
+        }
+        greetings.forEach((address, greeting) -> greeting.join()
+                .filter(identity -> identity.name().equals(clusterId))
+                .ifPresent(identity -> namesakes.put(address.toString(), identity)));
+        requireOneCluster();
+    }
+
+    /** Empty if the node is down, or has not joined yet. */
+    private Optional<ClusterIdentity> greet(HostPort address) {
+        try (BlockingLink other = new BlockingLink(SURVEY_TIMEOUT, dialer)) {
+            return Optional.of(ClusterIdentity.of(other.connect(address)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void requireOneCluster() {
+        Map<String, List<String>> clusters = ClusterIdentity.group(namesakes);
+        if (clusters.size() > 1) {
+            throw new JoinException(
+                    ClusterIdentity.describeConflict(clusters)
+                            + ". Stop the nodes of the wrong cluster, or remove their addresses from --cluster",
+                    false);
+        }
+    }
+
+    private static String problemIn(ClientReply reply) {
+        return reply.getOutcome() == Outcome.NOT_LEADER && reply.getLeaderId() < 0
+                ? "it knows no leader; if this lasts, \"kv health\" names the members that are down"
+                : reply.getReason();
+    }
+
     /** Null if the node does not respond. */
     private ClientReply ask(HostPort address, MembersRequest request) {
         try {
@@ -84,7 +138,7 @@ final class LeaderCalls implements AutoCloseable {
             if (reply.getOutcome() == Outcome.DENIED || (reply.getOutcome() == Outcome.INVALID && !isOld)) {
                 throw new JoinException(reply.getReason(), false);
             }
-            problems.put(address, isOld ? OLD_RELEASE : reply.getReason());
+            problems.put(address, isOld ? OLD_RELEASE : problemIn(reply));
             return reply;
         } catch (IOException e) {
             close();
@@ -102,13 +156,16 @@ final class LeaderCalls implements AutoCloseable {
         }
         close();
         link = new BlockingLink(TIMEOUT, dialer);
-        String theirs = link.connect(address).getClusterId();
+        ClusterIdentity identity = ClusterIdentity.of(link.connect(address));
+        String theirs = identity.name();
         if (!theirs.equals(clusterId)) {
             throw new JoinException(
                     "the node at " + address + " belongs to cluster \"" + theirs
                             + "\", but the settings have clusterId \"" + clusterId + '"',
                     false);
         }
+        namesakes.put(address.toString(), identity);
+        requireOneCluster();
         linked = address;
     }
 

@@ -151,6 +151,7 @@ public final class ClientServer {
                 : "the node has reached its limit of " + limits.connectionsMax()
                         + " client connections (limits.connectionsMax)";
         return validator.validateClient(hello, limits.keyBytesMax(), limits.valueBytesMax(), objection).toBuilder()
+                .mergeFrom(gateway.clusterIdentity().asHello())
                 .setRunsScripts(gateway.runsScripts())
                 .addAllRedisDatabases(redisDatabases)
                 .build();

@@ -1,0 +1,166 @@
+package io.tenure.client.logic;
+
+import io.tenure.protocol.ClusterIdentity;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a client with one cluster, although its addresses may lead to several after a restore or a recovery. The cluster is chosen by the
+ * user, or by the first request that is served. Until then, two clusters are a conflict, which ends every request but those for a status.
+ */
+final class ClusterChoice {
+    /** How long the first request waits for the handshake of a node that has accepted the connection. That node may be paused. */
+    private static final long SURVEY_NANOS = 250_000_000;
+
+    private final Delivery delivery;
+    private final KnownNodes known;
+    /** Null until the cluster is chosen. */
+    private ClusterIdentity chosen;
+    /** Until then: the identity that was stated last, or null. */
+    private ClusterIdentity lastStated;
+
+    private boolean surveys;
+    private boolean hasDialedAll;
+    private long surveyEndNanos = Long.MIN_VALUE;
+    private long servedAtNanos = Long.MIN_VALUE;
+
+    ClusterChoice(Delivery delivery, KnownNodes known) {
+        this.delivery = delivery;
+        this.known = known;
+    }
+
+    ClusterIdentity chosen() {
+        return chosen;
+    }
+
+    void surveyFirst() {
+        surveys = true;
+    }
+
+    /** An earlier choice stays, and is only completed. */
+    void choose(long now, ClusterIdentity cluster) {
+        if (chosen != null) {
+            chosen = chosen.matches(cluster) ? chosen.completedBy(cluster) : chosen;
+            return;
+        }
+        chosen = cluster;
+        for (Node node : known.all()) {
+            if (node.state == Node.State.CONNECTED) {
+                admit(now, node, node.cluster);
+            }
+        }
+    }
+
+    void onServed(long now, Node node) {
+        servedAtNanos = now;
+        if (chosen == null) {
+            choose(now, node.cluster);
+        }
+    }
+
+    /** A node has stated its cluster. If that is the wrong one, this closes the connection and returns false. */
+    boolean admit(long now, Node node, ClusterIdentity stated) {
+        // An address that the client has only learned may have been reused, which is no reason to doubt the user's
+        // list.
+        ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
+        if (expected != null && !expected.matches(stated)) {
+            String reason = "belongs to cluster " + stated + ", but this client uses cluster " + expected;
+            if (node.foreign == null) {
+                node.foreignSinceNanos = now;
+            }
+            node.foreign = node.address + " " + reason;
+            delivery.hangUp(now, node, reason);
+            return false;
+        }
+        node.foreign = null;
+        node.cluster = stated;
+        if (chosen != null) {
+            chosen = chosen.completedBy(stated);
+            node.hasBelonged = true;
+        } else {
+            onStatedBeforeChoice(now, node);
+        }
+        return true;
+    }
+
+    private void onStatedBeforeChoice(long now, Node node) {
+        if (lastStated != null && !lastStated.matches(node.cluster)) {
+            known.forgetMembers();
+        }
+        lastStated = node.cluster;
+        if (surveys && connected().isEmpty()) {
+            surveyEndNanos = now + SURVEY_NANOS;
+            hasDialedAll = false; // The others may have come up together with this node.
+            delivery.search.prefer(node);
+        }
+    }
+
+    private ClusterIdentity ofGivenAddresses() {
+        for (Node node : known.all()) {
+            if (node.isGiven && node.state == Node.State.CONNECTED) {
+                return node.cluster;
+            }
+        }
+        return null;
+    }
+
+    private Map<String, ClusterIdentity> connected() {
+        Map<String, ClusterIdentity> byAddress = new LinkedHashMap<>();
+        for (Node node : known.all()) {
+            if (node.state == Node.State.CONNECTED) {
+                byAddress.put(node.address, node.cluster);
+            }
+        }
+        return byAddress;
+    }
+
+    /** Why no request may be sent, or null. The conflict ends when the connections to all but one cluster have ended. */
+    String conflict() {
+        Map<String, List<String>> clusters = chosen == null ? ClusterIdentity.group(connected()) : Map.of();
+        return clusters.size() < 2
+                ? null
+                : ClusterIdentity.describeConflict(clusters)
+                        + ". Stop the nodes of the wrong cluster, remove their addresses, or pin the right one"
+                        + " with --cluster-id or ClientOptions.withClusterId";
+    }
+
+    /** Connects to all addresses once, and returns whether requests must wait. A host that accepts no connection delays nothing. */
+    boolean survey(long now) {
+        if (chosen != null || !surveys) {
+            return false;
+        }
+        boolean isAwaited = false;
+        for (Node node : known.all()) {
+            if (!hasDialedAll && node.availableAtNanos() <= now) {
+                delivery.connect(now, node);
+            }
+            isAwaited |= node.state == Node.State.CONNECTING && node.isReached;
+        }
+        hasDialedAll = true;
+        return isAwaited && now < surveyEndNanos;
+    }
+
+    long surveyEndNanos() {
+        return surveyEndNanos;
+    }
+
+    /**
+     * Why the chosen cluster seems to be gone, or null: none of its nodes is connected, and another cluster has taken its place. A cluster
+     * that was already running on other addresses proves nothing.
+     */
+    String whyGone() {
+        if (chosen == null || !connected().isEmpty()) {
+            return null;
+        }
+        String evidence = known.all().stream()
+                .filter(node -> node.foreign != null && (node.hasBelonged || node.foreignSinceNanos >= servedAtNanos))
+                .map(node -> node.foreign)
+                .collect(Collectors.joining("; "));
+        return evidence.isEmpty()
+                ? null
+                : "no node of this client's cluster responds, and " + evidence
+                        + ". To use that cluster, start a new client that is not pinned to another";
+    }
+}

@@ -1,0 +1,161 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.cli.KvRun;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.KeyRange;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Watch;
+import io.tenure.config.NewNodeSettings;
+import io.tenure.config.Settings;
+import io.tenure.protocol.HostPort;
+import io.tenure.server.TenureNode;
+import io.tenure.server.join.Joiner;
+import io.tenure.storage.disk.FileDisk;
+import io.tenure.transport.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One backup is restored on two hosts, under one name. */
+@Tag("full")
+@Timeout(120)
+final class TwoClustersTest {
+    @TempDir
+    Path directory;
+
+    private final Map<Integer, TenureNode> nodes = new HashMap<>();
+    private List<Integer> ports;
+    private int directories;
+
+    @BeforeEach
+    void restoreOnHost0() throws IOException {
+        ports = FreePorts.find(6);
+        nodes.put(0, TenureNode.start(Settings.load(settings(0, "old"))));
+        try (TenureClient old = TenureClient.connect(options(address(0)))) {
+            old.set("n", "0");
+            assertThat(KvRun.of(old, "backup", directory.resolve("backup").toString())
+                            .exitCode())
+                    .isZero();
+        }
+        nodes.remove(0).close();
+        restore(0);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(TenureNode::close);
+    }
+
+    @Test
+    void commandsStopUnlessTheClusterIsPinned() throws IOException {
+        String second = restore(1);
+        try (TenureClient both = TenureClient.connect(options(address(0) + "," + address(1)))) {
+            for (String command : List.of("status", "health", "slow", "placement")) {
+                KvRun run = KvRun.of(both, command);
+                assertThat(run.exitCode()).as(command).isEqualTo(2);
+                assertThat(run.err()).contains("different clusters", address(0), second + " at " + address(1));
+            }
+            assertThat(both.status().addressesByCluster()).hasSize(2);
+            assertThatThrownBy(() -> both.add("n", 1)).hasMessageContaining("different clusters");
+
+            for (int sum = 1; sum <= 3; sum++) {
+                assertThat(KvRun.of(both, "add", "n", "1", "--cluster-id", second)
+                                .out())
+                        .isEqualTo(sum + "\n");
+            }
+            KvRun health = KvRun.of(both, "health", "--cluster-id", second);
+            assertThat(health.exitCode()).isZero();
+            assertThat(health.err()).containsOnlyOnce("warning: " + address(0) + " belongs to cluster new@");
+            assertThat(KvRun.of(both, "get", "n", "--cluster-id", "").exitCode())
+                    .isOne();
+        }
+    }
+
+    @Test
+    void aNodeJoinsNeither() throws IOException {
+        restore(1);
+        Path file = Files.writeString(
+                directory.resolve("join.yaml"), "clusterId: new\ndataDir: '" + directory.resolve("join") + "'\n");
+        NewNodeSettings settings = new NewNodeSettings(
+                file.toString(),
+                new NewNodeSettings.Flags(HostPort.parse(address(5)), HostPort.parse(address(2)), null, null));
+        Joiner joiner = new Joiner(
+                new FileDisk(),
+                settings,
+                new Joiner.Options(List.of(HostPort.parse(address(0)), HostPort.parse(address(1))), List.of(), false));
+
+        assertThatThrownBy(joiner::register).hasMessageContaining("different clusters");
+    }
+
+    @Test
+    void aWatchEndsWhenItsClusterIsReplaced() throws IOException {
+        try (TenureClient client = TenureClient.connect(options(address(0)).withTimeout(Duration.ofSeconds(4)))) {
+            Watch watch = client.watch(KeyRange.all());
+            nodes.remove(0).close();
+            restore(0);
+
+            // The background client has never connected, and must still keep the cluster of its parent.
+            CompletableFuture<?> inBackground = client.backgroundClient()
+                    .watch(KeyRange.all(), watch.position())
+                    .nextAsync();
+
+            assertThatThrownBy(watch::next)
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("its cluster is gone");
+            assertThatThrownBy(inBackground::get).hasCauseInstanceOf(InvalidRequestException.class);
+        }
+    }
+
+    /** Returns the identity of the new cluster, once it serves. */
+    private String restore(int host) throws IOException {
+        String settings = settings(host, "new");
+        StringWriter printed = new StringWriter();
+        PrintWriter writer = new PrintWriter(printed, true);
+        int exitCode = Main.commandLine(TenureNode::start)
+                .setOut(writer)
+                .setErr(writer)
+                .execute(
+                        "restore",
+                        "--conf",
+                        settings,
+                        directory.resolve("backup").toString());
+        assertThat(exitCode).as(printed.toString()).isZero();
+        nodes.put(host, TenureNode.start(Settings.load(settings)));
+        try (TenureClient client = TenureClient.connect(options(address(host)))) {
+            client.confirmLeader();
+            return client.clusterId().orElseThrow();
+        }
+    }
+
+    private String settings(int host, String clusterId) throws IOException {
+        Path data = directory.resolve("data" + directories++);
+        String text = "{nodeId: 0, clusterId: %s, dataDir: '%s', members: [{id: 0, peer: '%s', client: '%s'}]}"
+                .formatted(clusterId, data, address(3 + host), address(host));
+        return Files.writeString(Path.of(data + ".yaml"), text).toString();
+    }
+
+    private String address(int port) {
+        return "127.0.0.1:" + ports.get(port);
+    }
+
+    private static ClientOptions options(String addresses) {
+        return ClientOptions.of(addresses).withTimeout(Duration.ofSeconds(30));
+    }
+}
