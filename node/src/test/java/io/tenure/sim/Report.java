@@ -6,6 +6,7 @@ import java.util.Map;
 /**
  * What a run amounted to.
  *
+ * @param checks how often a consistency check compared a node with others
  * @param compactions how often a log dropped what its snapshot holds
  * @param installs how often a leader's snapshot took the place of a log
  * @param refusals how often a write was refused for a full disk
@@ -26,6 +27,7 @@ record Report(
         long transactions,
         long expired,
         long watched,
+        long checks,
         long leaseReads,
         long earlyLeaseReads,
         long holderReads,

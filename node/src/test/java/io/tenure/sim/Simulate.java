@@ -172,6 +172,7 @@ public final class Simulate {
         private long writes;
         private long transactions;
         private long expired;
+        private long checks;
         private long watched;
         private long reads;
         private long leaseReads;
@@ -202,6 +203,7 @@ public final class Simulate {
             writes += report.writes();
             transactions += report.transactions();
             expired += report.expired();
+            checks += report.checks();
             watched += report.watched();
             reads += report.reads();
             leaseReads += report.leaseReads();
@@ -234,7 +236,7 @@ public final class Simulate {
         @Override
         public synchronized String toString() {
             return String.format(
-                    "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d reads answered (%d by lease, %d of"
+                    "%d seeds: %d writes acknowledged, %d transactions judged, %d keys expired, %d changes watched, %d nodes compared by checks, %d reads answered (%d by lease, %d of"
                             + " those before the leader's first commit; %d by read lease), %d leaders elected, %d crashes, %d compactions, %d snapshots installed,"
                             + " in each seed %d writes and %d reads by lease at least,"
                             + " %d writes refused for full disks, %d bits turned, %d repairs, %d of damage found while running, %s, %s, %d bytes lost,"
@@ -245,6 +247,7 @@ public final class Simulate {
                     transactions,
                     expired,
                     watched,
+                    checks,
                     reads,
                     leaseReads,
                     earlyLeaseReads,

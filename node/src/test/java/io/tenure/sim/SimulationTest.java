@@ -21,6 +21,7 @@ class SimulationTest {
     private static final LongAdder TRANSACTIONS = new LongAdder();
     private static final LongAdder EXPIRED = new LongAdder();
     private static final LongAdder WATCHED = new LongAdder();
+    private static final LongAdder CHECKS = new LongAdder();
     private static final LongAdder JOINED = new LongAdder();
 
     /** Each of them once found something; what they draw changes as faults are added, so scripts and unit tests keep it, too. */
@@ -69,6 +70,9 @@ class SimulationTest {
         assertThat(WATCHED.sumThenReset() / early.getCount())
                 .as("changes watched a seed")
                 .isGreaterThan(100);
+        assertThat(CHECKS.sumThenReset() / early.getCount())
+                .as("nodes compared a seed")
+                .isGreaterThan(10);
         assertThat(JOINED.sumThenReset()).as("nodes that joined").isGreaterThan(early.getCount());
     }
 
@@ -84,6 +88,7 @@ class SimulationTest {
         TRANSACTIONS.add(result.report().transactions());
         EXPIRED.add(result.report().expired());
         WATCHED.add(result.report().watched());
+        CHECKS.add(result.report().checks());
         JOINED.add(result.report().changes().getOrDefault(Operators.Deed.JOIN, 0L));
         return result.report().earlyLeaseReads();
     }

@@ -171,6 +171,7 @@ final class World {
                 witness.answers().judged(),
                 witness.expiry().expired(),
                 clients.stream().mapToLong(client -> client.watcher().changes()).sum(),
+                witness.checks().equalResults(),
                 witness.leaseReads(),
                 witness.earlyLeaseReads(),
                 witness.holderReads(),
