@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 final class SettingsPaths {
     private static final Pattern PATH = Pattern.compile("[^\\p{Cntrl}]*[^\\p{Cntrl}\\s][^\\p{Cntrl}]*");
 
+    private static final Pattern DESCRIPTOR = Pattern.compile("/dev/stdin|/(dev|proc/self)/fd/\\d+");
     private static final Pattern HOME = Pattern.compile("~[^/]*(/.*)?");
     private static final Pattern VARIABLE = Pattern.compile("\\$[A-Za-z_{(].*|%[A-Za-z_]+%.*");
     private static final Pattern CURLY_QUOTE = Pattern.compile("[\u2018-\u201F\u00AB\u00BB]");
@@ -24,7 +25,10 @@ final class SettingsPaths {
         return written;
     }
 
-    /** Reads the path of a required file, and resolves it against the directory of the settings file. */
+    /**
+     * Reads the path of a required file, and resolves it against the directory of the settings file. Settings from standard input or a
+     * shell's pipe have no directory, so their paths are relative to the working directory.
+     */
     static String file(SettingsSection section, String key) {
         // A key that was pasted in place of its path must not be quoted.
         if (section.contains(key, "-----BEGIN")) {
@@ -33,7 +37,10 @@ final class SettingsPaths {
         String written = section.matching(key, true, PATH, "the path of a PEM file");
         String settings = section.source().fileName();
         int directoryChars = Math.max(settings.lastIndexOf('/'), settings.lastIndexOf(File.separatorChar)) + 1;
-        String resolved = new File(written).isAbsolute() ? written : settings.substring(0, directoryChars) + written;
+        String resolved =
+                new File(written).isAbsolute() || DESCRIPTOR.matcher(settings).matches()
+                        ? written
+                        : settings.substring(0, directoryChars) + written;
         if (!Files.exists(FileNames.path(resolved))) {
             refuseShellSyntax(section, key, written);
         }
