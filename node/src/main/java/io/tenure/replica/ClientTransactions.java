@@ -217,7 +217,8 @@ final class ClientTransactions {
             if (raft.log().lastIndex() > lastIndex) {
                 String detail = request.getStepsCount() == 0
                         ? ""
-                        : " (its first step is " + request.getSteps(0).getKind() + ")";
+                        : " (a transaction that begins with "
+                                + request.getSteps(0).getKind() + ")";
                 FormatUpgrade.logCause(Format.SECOND, "a request other than a plain SET of text" + detail);
             }
         }

@@ -29,7 +29,7 @@ final class FormatUpgradeLogTest {
             assertThat(log.lines()).noneMatch(line -> line.contains("storage format"));
             cluster.client().delete("a");
             log.await(
-                    "upgrading the storage format to 2 for a request other than a plain SET of text (its first step is DELETE)");
+                    "upgrading the storage format to 2 for a request other than a plain SET of text (a transaction that begins with DELETE)");
             cluster.client()
                     .execute(Transaction.of(IntStream.range(0, 1001)
                             .mapToObj(i -> Step.set("k" + i, ""))
