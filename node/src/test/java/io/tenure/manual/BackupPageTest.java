@@ -33,6 +33,9 @@ final class BackupPageTest {
             for (String command : blocks("Take a backup", "sh")) {
                 shell().run(command);
             }
+            assertThat(shell().runAll(
+                                    blocks("Compress or encrypt a backup", "sh").get(0)))
+                    .endsWith("good\n");
         }
         createAndCheckNewCluster("Restore a backup");
     }

@@ -4,6 +4,7 @@ import io.tenure.kv.store.MemoryBounds;
 import io.tenure.model.SnapshotHeader;
 import io.tenure.model.SnapshotVisitor;
 import io.tenure.protocol.BackupHeader;
+import io.tenure.protocol.FileKind;
 import io.tenure.storage.disk.Disk;
 import io.tenure.storage.disk.DiskFile;
 import io.tenure.storage.disk.ForwardingDisk;
@@ -12,14 +13,21 @@ import io.tenure.storage.format.StorageException;
 import io.tenure.storage.snapshot.CorruptSnapshotException;
 import io.tenure.storage.snapshot.SnapshotReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** A file that {@code kv backup} has written: a {@link BackupHeader}, and then a snapshot. */
 public final class BackupFile {
+    private static final int START_BYTES = Math.max(BackupHeader.BYTES_MAX, FileKind.START_BYTES);
+
     private final Disk disk;
     private final String path;
     private final BackupHeader header;
+
+    /** Null unless the backup comes through a pipe. */
+    private final PushbackInputStream stream;
 
     /**
      * Reads the first line.
@@ -28,13 +36,24 @@ public final class BackupFile {
      * @throws StorageException if the file cannot be read
      */
     public BackupFile(Disk disk, String path) {
+        this(disk, path, null);
+    }
+
+    /** The same, but it reads the backup from {@code in}, which the caller closes. {@code path} names it in messages. */
+    public BackupFile(Disk disk, String path, InputStream in) {
         this.disk = disk;
         this.path = path;
+        stream = in == null ? null : new PushbackInputStream(in, START_BYTES);
         try {
-            if (!disk.exists(path)) {
+            if (stream == null && !disk.exists(path)) {
                 throw new StorageException(path + " does not exist");
             }
-            header = BackupHeader.parse(start(disk, path));
+            byte[] start = stream == null ? start(disk, path) : stream.readNBytes(START_BYTES);
+            header = BackupHeader.parse(start);
+            if (stream != null) {
+                int headerBytes = header.toBytes().length;
+                stream.unread(start, headerBytes, start.length - headerBytes);
+            }
         } catch (IOException e) {
             throw unreadable(e);
         } catch (IllegalArgumentException e) {
@@ -53,10 +72,15 @@ public final class BackupFile {
 
     private static byte[] start(Disk disk, String path) throws IOException {
         try (DiskFile file = disk.openForReading(path)) {
-            byte[] start = new byte[(int) Math.min(file.size(), BackupHeader.BYTES_MAX)];
+            byte[] start = new byte[(int) Math.min(file.size(), START_BYTES)];
             file.readFully(0, ByteBuffer.wrap(start));
             return start;
         }
+    }
+
+    /** The file's name for messages. */
+    public String name() {
+        return path;
     }
 
     public BackupHeader header() {
@@ -64,12 +88,37 @@ public final class BackupFile {
     }
 
     /**
-     * Reads and verifies the snapshot.
+     * Reads and verifies the snapshot. A stream can be read only once.
      *
      * @throws CorruptSnapshotException if it is corrupt or incomplete; its line number counts the header too
      * @throws StorageException if it cannot be read
      */
     public SnapshotHeader read(SnapshotVisitor visitor) {
+        try {
+            return stream == null ? readFile(visitor) : readStream(visitor);
+        } catch (CorruptSnapshotException e) {
+            throw new CorruptSnapshotException(path, e.line() + 1, e.problem());
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private SnapshotHeader readStream(SnapshotVisitor visitor) throws IOException {
+        StreamWindow window = new StreamWindow(stream);
+        Disk ofWindow = new ForwardingDisk(disk) {
+            @Override
+            public DiskFile openForReading(String name) {
+                return window;
+            }
+        };
+        SnapshotReader reader = new SnapshotReader(ofWindow, path);
+        while (window.advance()) {
+            reader.readArrived(visitor);
+        }
+        return reader.read(visitor);
+    }
+
+    private SnapshotHeader readFile(SnapshotVisitor visitor) throws IOException {
         int skipped = header.toBytes().length;
         Disk afterHeader = new ForwardingDisk(disk) {
             @Override
@@ -87,13 +136,7 @@ public final class BackupFile {
                 };
             }
         };
-        try {
-            return new SnapshotReader(afterHeader, path).read(visitor);
-        } catch (CorruptSnapshotException e) {
-            throw new CorruptSnapshotException(path, e.line() + 1, e.problem());
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
+        return new SnapshotReader(afterHeader, path).read(visitor);
     }
 
     /**

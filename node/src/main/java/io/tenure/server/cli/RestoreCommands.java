@@ -94,8 +94,10 @@ final class RestoreCommands {
                     + FileNames.inFull(settings.nodeFolder()) + ". Its revisions continue after " + created.baseIndex()
                     + ".");
             if (!created.users().isEmpty()) {
-                out.println("These users are back as they were, with any tokens that were revoked since: "
+                out.println("The new cluster has these users, with any tokens that were revoked since: "
                         + String.join(", ", created.users()));
+                NodeSecurity.warningAboutUsers(settings)
+                        .ifPresent(warning -> spec.commandLine().getErr().println("Warning: " + warning + "."));
             }
             out.println(
                     "Next, start the node with these settings, or with \"tenure join\" if they do not list it. Then restart all clients,"
@@ -126,7 +128,7 @@ final class RestoreCommands {
             versionProvider = Main.Version.class,
             sortOptions = false)
     static final class FromBackup extends NewCluster {
-        @Parameters(paramLabel = "BACKUP", description = "The backup file.")
+        @Parameters(paramLabel = "BACKUP", description = "The backup file, or - for standard input.")
         private String file;
 
         @Override
@@ -135,7 +137,11 @@ final class RestoreCommands {
                 throw new StorageException(
                         file + " is a directory, not a backup. \"tenure recover\" reads a data directory");
             }
-            BackupFile backup = new BackupFile(disk, file);
+            return BackupArgument.read(disk, file, backup -> restore(backup, restore, memory, out));
+        }
+
+        private static Restore.Created restore(
+                BackupFile backup, Restore restore, MemoryBounds memory, PrintWriter out) {
             BackupHeader header = backup.header();
             restore.requireNewClusterId(header.clusterId());
             restore.requireClockAfter(header.time());

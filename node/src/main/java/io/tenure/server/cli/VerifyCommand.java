@@ -49,7 +49,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "BACKUP",
             arity = "0..1",
-            description = "A file that \"kv backup\" has written, or a data directory.")
+            description = "A file that \"kv backup\" has written, - for standard input, or a data directory.")
     private String backup;
 
     VerifyCommand(Disk disk) {
@@ -68,7 +68,9 @@ final class VerifyCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         String path = backup != null ? backup : folder;
-        boolean isBackup = backup != null ? !FileDisk.isDirectory(path) : BackupFile.isOne(disk, path);
+        boolean isBackup = backup != null
+                ? !FileDisk.isDirectory(path)
+                : BackupArgument.isStream(path) || BackupFile.isOne(disk, path);
         boolean isGood = isBackup ? verifyBackup(path, out) : verifyDirectory(path, out);
         out.println(isGood ? "good" : "damaged");
         out.flush();
@@ -78,14 +80,15 @@ final class VerifyCommand implements Callable<Integer> {
     private boolean verifyBackup(String path, PrintWriter out) {
         LongAdder keys = new LongAdder();
         try {
-            BackupFile file = new BackupFile(disk, path);
-            out.println(path + ": backup of cluster " + file.header().clusterId() + " from "
-                    + file.header().time());
-            SnapshotHeader snapshot = file.read(new SnapshotReader.Ignoring() {
-                @Override
-                public void value(byte[] keyValue) {
-                    keys.increment();
-                }
+            SnapshotHeader snapshot = BackupArgument.read(disk, path, file -> {
+                out.println(file.name() + ": backup of cluster " + file.header().clusterId() + " from "
+                        + file.header().time());
+                return file.read(new SnapshotReader.Ignoring() {
+                    @Override
+                    public void value(byte[] keyValue) {
+                        keys.increment();
+                    }
+                });
             });
             out.println("note: " + keys + " keys, up to entry "
                     + snapshot.last().index() + " of term " + snapshot.last().term());

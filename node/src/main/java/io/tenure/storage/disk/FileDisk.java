@@ -4,6 +4,7 @@ import io.tenure.command.FileNames;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -81,6 +82,17 @@ public final class FileDisk implements Disk {
         } catch (IOException e) {
             throw explained(FileNames.path(path), e);
         }
+    }
+
+    /** Whether the path names a pipe, a socket or a device, which only {@link #openStream} can read. */
+    public static boolean isStream(String path) {
+        Path file = FileNames.path(path);
+        return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
+    }
+
+    /** Opens a file to read it once. For a named pipe, this waits for a writer. */
+    public static InputStream openStream(String path) throws IOException {
+        return Files.newInputStream(FileNames.path(path));
     }
 
     @Override

@@ -1,0 +1,184 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.api.SecuredPorts;
+import io.tenure.cli.KvRun;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.TenureClient;
+import io.tenure.config.Settings;
+import io.tenure.protocol.tls.TlsFiles;
+import io.tenure.server.ClusterWithPorts;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import io.tenure.transport.LoggedLines;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups and settings that come through pipes, and backups that do not match the settings. */
+@Tag("full")
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class RestoreInputsTest {
+    @TempDir
+    Path directory;
+
+    private String printed;
+    private int pipes;
+
+    @Test
+    void aBackupIsTakenVerifiedAndRestoredThroughPipes() throws Exception {
+        byte[] backup;
+        try (ClusterWithPorts old = new ClusterWithPorts(directory.resolve("old"), 1, "")) {
+            old.client().set("large", "x".repeat(600_000));
+            old.client().set("small", "1");
+            Path pipe = newPipe();
+            FutureTask<byte[]> reader = new FutureTask<>(() -> Files.readAllBytes(pipe));
+            inBackground(reader);
+            KvRun named = KvRun.of(old.client(), "backup", pipe.toString());
+            assertThat(named.exitCode()).as(named.err()).isZero();
+            assertThat(tenure("verify", pipeOf(reader.get()))).as(printed).isZero();
+
+            KvRun streamed = KvRun.of(old.client(), "backup", "-");
+            assertThat(streamed.err()).contains("2 keys", "standard output");
+            backup = streamed.out().getBytes(StandardCharsets.UTF_8);
+        }
+        for (int length : List.of(0, 20, 300_000, backup.length - 1, backup.length + 1)) {
+            assertThat(tenure("verify", pipeOf(Arrays.copyOf(backup, length)))).isEqualTo(Main.REFUSED);
+            assertThat(printed).endsWith("\ndamaged\n");
+        }
+        Path settings = settings("");
+        assertThat(tenure("restore", "--conf", pipeOf(Files.readAllBytes(settings)), pipeOf(backup)))
+                .as(printed)
+                .isZero();
+        try (TenureNode node = TenureNode.start(Settings.load(settings));
+                TenureClient client = TenureClient.connect(
+                        ClientOptions.of("127.0.0.1:" + node.clientPort()).withTimeout(Duration.ofSeconds(60)))) {
+            assertThat(client.get("large").orElseThrow()).hasSize(600_000);
+            assertThat(client.get("small")).contains("1");
+        }
+    }
+
+    @Test
+    void rejoinReadsPipedSettingsOnce() throws Exception {
+        assertThat(tenure("rejoin", "--conf", pipeOf(Files.readAllBytes(settings("")))))
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("a rejoin needs the other members");
+    }
+
+    @Test
+    void usersWithoutSecurityCauseAWarningAtTheRestoreAndAtEachStart() throws Exception {
+        String backup = directory.resolve("backup").toString();
+        try (SecuredPorts old = new SecuredPorts(Files.createDirectory(directory.resolve("old")), 1, "")) {
+            old.addUser("alice", "app/");
+            TlsFiles root = old.cluster().root();
+            KvRun run = KvRun.of(
+                    old.root(),
+                    "backup",
+                    backup,
+                    "--ca=" + root.ca(),
+                    "--cert=" + root.certificate(),
+                    "--key=" + root.key());
+            assertThat(run.exitCode()).as(run.err()).isZero();
+        }
+        Path settings = settings("security: none");
+        assertThat(tenure("restore", "--conf", settings.toString(), backup))
+                .as(printed)
+                .isZero();
+        assertThat(printed)
+                .contains("Warning: ", "rights are not enforced", "alice")
+                .doesNotContain("back as they were");
+        for (int start = 0; start < 2; start++) {
+            try (LoggedLines log = new LoggedLines()) {
+                TenureNode.start(Settings.load(settings)).close();
+                assertThat(log.lines())
+                        .filteredOn(line -> line.contains("rights are not enforced"))
+                        .singleElement()
+                        .asString()
+                        .startsWith("WARN");
+            }
+        }
+    }
+
+    @Test
+    void anEtcdSnapshotIsExplained() throws IOException {
+        Path file = Files.write(
+                directory.resolve("etcd.db"), HexFormat.of().parseHex("00000000000000000400000000000000edda0ced"));
+        assertThat(tenure("restore", "--conf", settings("").toString(), file.toString()))
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("etcdutl snapshot restore");
+    }
+
+    @Test
+    void aBackupInThePlaceOfTheSettingsIsNamed() throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), "tenure-backup 1 old\n");
+        assertThat(tenure("restore", "--conf", file.toString(), settings("").toString()))
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("looks like a backup");
+    }
+
+    @Test
+    void pathsInPipedSettingsAreRelativeToTheWorkingDirectory() throws IOException {
+        String text = Files.readString(settings("security: {ca: ca.pem, certificate: node.pem, key: node.key}"));
+        assertThat(Settings.parse("/dev/fd/63", text)
+                        .security()
+                        .orElseThrow()
+                        .files()
+                        .ca())
+                .isEqualTo(Path.of("ca.pem"));
+    }
+
+    private Path newPipe() throws Exception {
+        Path pipe = directory.resolve("pipe" + pipes++);
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        return pipe;
+    }
+
+    private String pipeOf(byte[] content) throws Exception {
+        Path pipe = newPipe();
+        inBackground(new FutureTask<>(() -> Files.write(pipe, content)));
+        return pipe.toString();
+    }
+
+    private static void inBackground(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Path settings(String more) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        return Files.writeString(directory.resolve("new.yaml"), """
+                nodeId: 0
+                clusterId: new
+                dataDir: '%s'
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                %s
+                """.formatted(
+                        directory.resolve("new"), ports.get(0), ports.get(1), more));
+    }
+
+    private int tenure(String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter writer = new PrintWriter(text, true);
+        int exitCode = Main.commandLine(TenureNode::start)
+                .setOut(writer)
+                .setErr(writer)
+                .execute(words);
+        printed = text.toString();
+        return exitCode;
+    }
+}
