@@ -241,7 +241,8 @@ public final class Kv implements Callable<Integer> {
     /** Prints each warning about another cluster once. */
     void printWarningsOf(TenureClient client) {
         for (String warning : client.clusterWarnings()) {
-            if (printedWarnings.add(warning)) {
+            // The second half names the own cluster, of which the client may have learned more since.
+            if (printedWarnings.add(warning.split(",", 2)[0])) {
                 err.println("kv: warning: " + warning);
             }
         }
