@@ -250,9 +250,9 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsRefused() {
+    void aNodeOfAnotherClusterStopsAClientThatHasNotBeenServed() {
         world.accepting(false);
-        world.get("a");
+        long read = world.get("a");
         int first = world.connects.get(0);
         world.welcome(first);
         world.notLeader(world.next(), -1);
@@ -263,7 +263,7 @@ class LeaderSearchTest {
                 world.connections.get(second),
                 LogicScript.hello(second).setClusterId("other").build());
         world.absorb();
-        assertThat(world.closed).containsExactly(second);
+        assertThat(world.failed(read).reason()).contains("different clusters", "c at ", "other at ");
         assertThat(world.sent).isEmpty();
     }
 
