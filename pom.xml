@@ -33,42 +33,43 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <agrona.version>2.6.0</agrona.version>
+    <agrona.version>2.6.1</agrona.version>
     <chronicle-bytes.version>2026.4</chronicle-bytes.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <httpclient5.version>5.6.5</httpclient5.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jline.version>4.5.0</jline.version>
+    <httpclient5.version>5.7</httpclient5.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <xchart.version>3.8.8</xchart.version>
+    <xchart.version>4.0.3</xchart.version>
 
     <!-- The console's libraries. bench/console/package.json names the same versions, for their types. -->
     <htm.version>3.1.1</htm.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- Versions 10.26.5 to 10.28.1 have CVE-2026-22028. Move on only to a WebJar of 10.28.2 or later. -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
 
     <!-- The last Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <build-helper-maven-plugin.version>3.6.2</build-helper-maven-plugin.version>
-    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
-    <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
+    <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
@@ -81,9 +82,10 @@
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
+    <!-- The last Surefire that runs on Maven 3.8. -->
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!--
       What Agrona (jdk.internal.misc) and Chronicle (the rest) reach into, once for manifests and once for test JVMs.

@@ -43,6 +43,18 @@ describe("an open cluster", () => {
     });
   });
 
+  test("Preact takes no JSON for an element (CVE-2026-22028)", async () => {
+    await withPage(browser, cluster.url(0), async (page) => {
+      await sees(page.getByRole("banner"), "Healthy");
+      const rendered = await page.evaluate((json) => {
+        const parent = globalThis.document.createElement("div");
+        globalThis.preact.render(["text", JSON.parse(json)], parent);
+        return parent.innerHTML;
+      }, '{"constructor": null, "type": "b", "props": {}, "__v": 1}');
+      assert.equal(rendered, "text");
+    });
+  });
+
   test("the bare address leads to a healthy overview, and every view has its data", async () => {
     const leader = await cluster.leader();
     await withPage(browser, cluster.url(0), async (page) => {
