@@ -41,6 +41,12 @@ final class SystemdUnitTest {
                 .contains("TimeoutStopSec=30");
     }
 
+    /** By default, systemd signals the Lua worker together with the node, and stops the node if the worker is killed for its memory. */
+    @Test
+    void theNodeAloneDecidesAboutItsLuaWorker() throws Exception {
+        assertThat(Files.readAllLines(UNIT)).contains("KillMode=mixed", "OOMPolicy=continue");
+    }
+
     /** Exit code 75: an address that may come. Each try counts for the limit, so they must be far enough apart for it. */
     @Test
     void anAddressThatIsNotThereIsTriedUntilItIs() throws Exception {

@@ -34,12 +34,24 @@ final class LuaWorker {
      * @param args its {@link WorkerDirectory}, the memory limit of a script in bytes, and the node's process ID
      */
     public static void main(String[] args) {
+        // Ctrl-C and some service managers signal the worker too. It must go on until the node has finished its
+        // scripts.
+        Thread main = Thread.currentThread();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitEnd(main)));
         try {
             LuaWorker worker = new LuaWorker(new Watchdog(Long.parseLong(args[1]), Long.parseLong(args[2])));
             if (worker.loadNativeLibrary(new File(args[0]))) {
                 worker.serve();
             }
         } catch (IOException | RuntimeException | Error e) {
+            halt(e);
+        }
+    }
+
+    private static void awaitEnd(Thread main) {
+        try {
+            main.join();
+        } catch (InterruptedException e) {
             halt(e);
         }
     }

@@ -35,7 +35,8 @@ final class Sandbox implements AutoCloseable {
         pushChunk("sandbox.lua");
         host.pushAll(lua);
         pushChunk("cjson.lua");
-        stack.call(2, 2);
+        pushChunk("guards.lua");
+        stack.call(3, 2);
     }
 
     private void pushChunk(String name) throws IOException {

@@ -1,6 +1,7 @@
 -- Builds the globals that scripts see, and returns the functions that compile and run a script.
 -- Scripts get only what is listed here. They cannot reach the real globals, because getfenv, setfenv and debug are not listed.
-local host, make_cjson = ...
+local host, make_cjson, make_guards = ...
+loadstring, unpack = make_guards()
 
 local READ_ONLY = "Attempt to modify a readonly table"
 local protected = {}

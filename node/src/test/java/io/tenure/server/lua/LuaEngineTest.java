@@ -17,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class LuaEngineTest {
     private static final String ENDLESS = "redis.call('started') while true do end";
+    private static final List<String> SPACES = List.of("", "\n", "--a, end ')\n", "--[ (\r", "--[==[ ]] \n do, ]==]");
+
+    /** They have no effect, but could mislead a reader of source text or of compiled code. */
+    private static final List<String> STATEMENTS = List.of(
+            "local select, rest, _end, end1 = t == nil, t == true, 1. - -0.5e-3, t[ [[end]] ]",
+            "assert(#'function(a, b, ...) end' == 23)",
+            "local s = '\\' end \\\\' .. \"' \\\n if --\" .. '' .. '\0'",
+            "local s = [=[ ]] end " + "x".repeat(300) + "]=]",
+            "if t then do end elseif p then else end for i = 1, 2 do repeat until true end",
+            "assert((function(a, b, ...) return arg.n end)(1, 2, nil, nil) == 2)",
+            "(function(a, b)end)(...)");
 
     @TempDir
     private Path folder;
@@ -114,6 +127,79 @@ final class LuaEngineTest {
         return engine.runBatch("owner", batch).stream()
                 .map(value -> ScriptValues.decode(value).orElseThrow())
                 .toList();
+    }
+
+    /** The indexes are harmless even without the guard, because Lua cuts them to their low 32 bits. */
+    @Test
+    void unpackChecksItsRangeBeforeLuaDoes() throws Exception {
+        try (LuaEngine engine = engine(folder)) {
+            for (String range : List.of("2^32 + 1, 2", "1, 2^32 + 2", "'4294967297'", "1 - 2^32", "0/0")) {
+                assertThat(run(engine, "return (select(2, pcall(unpack, {7, 8}, " + range + ")))", () -> {}))
+                        .as(range)
+                        .isEqualTo(Reply.of("bad argument to 'unpack' (an index must fit into 32 bits)"));
+            }
+            assertThat(run(engine, "return select('#', unpack({}, -1, 7995))", () -> {}))
+                    .isEqualTo(Reply.of(7_997));
+            assertThat(run(engine, "return (select(2, pcall(function() unpack({}, 1, 9000) end)))", () -> {}))
+                    .isEqualTo(Reply.of("user_script:1: too many results to unpack"));
+        }
+    }
+
+    /**
+     * The body of a rewritten function runs in a tail call, so it does not know the line of its caller. Each call here passes all its
+     * arguments, which is harmless even without the guard.
+     */
+    @Test
+    void randomFunctionsWithNamedAndVariableArgumentsAreRewrittenAndKeepTheirResults() throws Exception {
+        Random random = new Random(1);
+        try (LuaEngine engine = engine(folder)) {
+            for (int i = 0; i < 300; i++) {
+                String body = "return ''";
+                String expected = "";
+                for (int depth = random.nextInt(5); depth >= 0; depth--) {
+                    int names = random.nextInt(8);
+                    String dot = random.nextBoolean() ? ":" : ".";
+                    body = """
+                            local t, p = {}, '-' function t%sf%s(%s...%s) %s
+                              local _, line = pcall(error, '', 4)
+                              return tostring(line == '') .. p .. table.concat({...}) .. (function() %s end)()
+                            end return '' .. t%sf(%s%d, 9)""".formatted(
+                                    dot,
+                                    oneOf(SPACES, random),
+                                    ("p," + oneOf(SPACES, random)).repeat(names),
+                                    oneOf(SPACES, random),
+                                    oneOf(STATEMENTS, random),
+                                    body,
+                                    dot,
+                                    "'+', ".repeat(names),
+                                    depth);
+                    expected = (names > (dot.equals(":") ? 0 : 1)) + (names > 0 ? "+" : "-") + depth + 9 + expected;
+                }
+                ScriptCall call = random.nextBoolean() ? call(body, "") : call("return loadstring(ARGV[1])()", body);
+                assertThat(run(engine, call, () -> {})).as(body).isEqualTo(Reply.of(expected));
+            }
+        }
+    }
+
+    private static String oneOf(List<String> choices, Random random) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Ctrl-C and some service managers signal all processes of a node, which then still finishes its scripts. */
+    @Test
+    void aSignalToStopDoesNotEndARunningScript() throws Exception {
+        try (LuaEngine engine = engine(folder)) {
+            Runnable signal = () -> {
+                ProcessHandle worker = ProcessHandle.current()
+                        .children()
+                        .filter(child -> child.info().commandLine().orElse("").contains(folder.toString()))
+                        .findFirst()
+                        .orElseThrow();
+                assertThat(worker.destroy()).isTrue();
+                assertThat(worker.onExit()).failsWithin(1, TimeUnit.SECONDS);
+            };
+            assertThat(run(engine, "redis.call('started') return 1", signal)).isEqualTo(Reply.of(1));
+        }
     }
 
     @Test
