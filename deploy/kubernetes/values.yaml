@@ -28,6 +28,7 @@ settings: {}
 javaOptions: ""
 
 # The heap is 40% of the memory limit, and 1Gi leaves about 235 MiB for keys and values.
+# The minimum is 768Mi, which has room for the Lua worker, or 512Mi with settings.redis.scripts: false.
 # Set no CPU limit, because a throttled leader loses its lease.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
@@ -50,7 +51,7 @@ ports:
 tls:
   # Where the certificates come from:
   #   generate       A Job creates a CA and the certificates with "tenure certs", and stores them in Secrets.
-  #   cert-manager   cert-manager issues them from issuerRef.
+  #   cert-manager   cert-manager issues them. Also set createIssuer or issuerRef.
   #   secrets        You create the Secrets.
   #   none           There is no TLS and no authentication, so every pod in the Kubernetes cluster can read and write all keys.
   mode: generate
@@ -58,7 +59,9 @@ tls:
   realm: ""
   # The node certificate is valid for the pods, the client Service and localhost, and for these DNS names.
   extraNames: []
-  # For cert-manager, such as {kind: Issuer, name: tenure-ca}.
+  # For cert-manager: creates an issuer whose CA lasts ten years, and keeps its key when it is renewed.
+  createIssuer: false
+  # For cert-manager: your own issuer, such as {kind: Issuer, name: tenure-ca}.
   issuerRef: {}
   # The Secrets, each with the keys tls.crt, tls.key and ca.crt. The defaults are NAME-node, NAME-root and NAME-monitor.
   secrets:
@@ -75,6 +78,9 @@ clusterDomain: cluster.local
 # A pod is ready no sooner than this after its start. A new pod has a new IP address, and the cluster's DNS commonly
 # caches the old one for 30 seconds. If the next pod stopped earlier, nodes and clients might not reach a majority or the leader.
 readinessDelaySeconds: 30
+
+# A deleted pod keeps serving this long, until Services and load balancers no longer send it new connections.
+shutdownDelaySeconds: 5
 
 # With "required", no two pods share a machine, so you need as many machines as replicas. Use that in production.
 # With "preferred", the scheduler spreads the pods if it can. In both cases, it prefers different zones.
@@ -102,11 +108,11 @@ jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 512Mi}
 
-# A ServiceMonitor for the Prometheus Operator.
+# A ServiceMonitor for the Prometheus Operator, and with backups a PrometheusRule that alerts when they fail.
 serviceMonitor:
   enabled: false
   interval: 15s
-  # The labels by which your Prometheus selects ServiceMonitors.
+  # The labels by which your Prometheus selects both.
   labels: {}
 
 # A CronJob that runs "kv backup".
@@ -116,6 +122,8 @@ backup:
   claim: ""
   # In UTC.
   schedule: "0 3 * * *"
+  # A backup fails if it has not ended after this time, which includes the wait for its pod. The next one can then start.
+  timeoutSeconds: 10800
   # After each backup, all but this many files of this cluster are deleted.
   keep: 7
 

@@ -13,13 +13,15 @@ fail() {
 
 exists() { [ -f "/etc/tenure/$1/tls.crt" ]; }
 
+# Argo CD may take the Secrets for its own by their label, and would prune them because the chart does not render them.
 create_secret() { # ROLE
   local name="SECRET_$1" host="$KUBERNETES_SERVICE_HOST"
   if [[ $host == *:* ]]; then host="[$host]"; fi
   cat > secret.json << JSON
 {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls",
  "metadata": {"name": "${!name}", "labels":
-   {"app.kubernetes.io/name": "tenure", "app.kubernetes.io/instance": "$RELEASE", "app.kubernetes.io/component": "certs"}},
+   {"app.kubernetes.io/name": "tenure", "app.kubernetes.io/instance": "$RELEASE", "app.kubernetes.io/component": "certs"},
+   "annotations": {"argocd.argoproj.io/sync-options": "Prune=false,Delete=false", "argocd.argoproj.io/compare-options": "IgnoreExtraneous"}},
  "data": {"tls.crt": "$(base64 -w0 "${files[$1]}.pem")", "tls.key": "$(base64 -w0 "${files[$1]}.key")", "ca.crt": "$(base64 -w0 ca.pem)"}}
 JSON
   echo "Authorization: Bearer $(cat "$account/token")" > authorization
@@ -48,6 +50,8 @@ for role in ca node root monitor; do
 done
 if exists ca; then cat /etc/tenure/ca/tls.key > ca.key; fi
 
+# A certificate from an older chart lacks these names, which must not prevent an upgrade.
+exists node || EXTRA_NAMES="$FULL_POD_NAMES,$EXTRA_NAMES"
 tenure certs --out . --realm "$REALM" --nodes "*.$DOMAIN" --extra-names "$EXTRA_NAMES" \
   || fail "In Kubernetes, replace a certificate by deleting its Secret and running helm again. Never delete $SECRET_ca."
 

@@ -32,12 +32,21 @@ where a replaced node would never see that its name has moved.
 {{ include "tenure.name" . }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{/* The names in the node certificate besides *.DOMAIN, separated by commas. localhost is for kubectl port-forward. */}}
+{{/* The names in the node certificate besides those of the pods, separated by commas. localhost is for kubectl port-forward. */}}
 {{- define "tenure.extraNames" -}}
 {{- $name := include "tenure.name" . -}}
 {{- $host := include "tenure.serviceHost" . -}}
 {{- $own := list $name (print $name "." .Release.Namespace) $host (print $host "." .Values.clusterDomain) "localhost" -}}
 {{- concat $own .Values.tls.extraNames | uniq | join "," -}}
+{{- end }}
+
+{{- define "tenure.fullPodNames" -}}
+*.{{ include "tenure.domain" . }}.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The first claim that an installation would leave without a pod. */}}
+{{- define "tenure.unusedClaim" -}}
+data-{{ include "tenure.name" . }}-{{ empty .Values.restore.file | ternary (int .Values.replicas) 1 }}
 {{- end }}
 
 {{/* Takes (list $ ROLE), where the role is node, root or monitor. */}}

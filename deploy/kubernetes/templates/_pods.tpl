@@ -89,6 +89,16 @@ command:
 {{- end }}
 {{- end }}
 
+{{/* Argo CD would wait for ever for a hook whose pod cannot start. */}}
+{{- define "tenure.hookDeadline" -}}
+activeDeadlineSeconds: 1800
+{{- end }}
+
+{{/* The default is repeated here, because "helm upgrade --reuse-values" omits values that the installed chart lacks. */}}
+{{- define "tenure.backupTimeoutSeconds" -}}
+{{ .Values.backup.timeoutSeconds | default 10800 | int }}
+{{- end }}
+
 {{- define "tenure.claimSpec" -}}
 accessModes: [ReadWriteOnce]
 {{- with .Values.persistence.storageClass }}

@@ -11,6 +11,8 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
+      # A pod that stays pending never fails, so it would block all later backups.
+      activeDeadlineSeconds: {{ include "tenure.backupTimeoutSeconds" . }}
       template:
         metadata:
           {{- include "tenure.podMetadata" (list . "backup") | nindent 10 }}

@@ -7,14 +7,18 @@ metadata:
   {{- include "tenure.metadata" (list $ (print "-" $role) "certs") | nindent 2 }}
 spec:
   secretName: {{ include "tenure.secret" (list $ $role) | quote }}
+  {{- if $.Values.tls.createIssuer }}
+  issuerRef: {kind: Issuer, name: {{ include "tenure.name" $ }}-issuer}
+  {{- else }}
   issuerRef: {{ toJson $.Values.tls.issuerRef }}
+  {{- end }}
   commonName: {{ $role }}
   uris: ["urn:tenure:{{ include "tenure.realm" $ }}:{{ $role }}"]
-  # A node cannot read the default encoding, PKCS#1.
+  # Version 0.2.0 cannot read the default encoding, PKCS#1.
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   {{- if eq $role "node" }}
   usages: [digital signature, server auth, client auth]
-  dnsNames: {{ printf "*.%s,%s" (include "tenure.domain" $) (include "tenure.extraNames" $) | splitList "," | toJson }}
+  dnsNames: {{ printf "*.%s,%s,%s" (include "tenure.domain" $) (include "tenure.fullPodNames" $) (include "tenure.extraNames" $) | splitList "," | uniq | toJson }}
   {{- else }}
   usages: [digital signature, client auth]
   {{- end }}

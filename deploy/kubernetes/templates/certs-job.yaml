@@ -33,6 +33,7 @@ metadata:
   annotations: {{ merge (dict "helm.sh/hook-weight" "-1" "helm.sh/hook-output-log-policy" "hook-failed") $hook | toJson }}
 spec:
   backoffLimit: 1
+  {{- include "tenure.hookDeadline" . | nindent 2 }}
   template:
     metadata:
       {{- include "tenure.podMetadata" (list . "certs") | nindent 6 }}
@@ -50,6 +51,7 @@ spec:
             - {name: REALM, value: {{ include "tenure.realm" . | quote }}}
             - {name: DOMAIN, value: {{ include "tenure.domain" . }}}
             - {name: EXTRA_NAMES, value: {{ include "tenure.extraNames" . | quote }}}
+            - {name: FULL_POD_NAMES, value: {{ include "tenure.fullPodNames" . | quote }}}
             - {name: SECRET_ca, value: {{ $name }}-ca}
             {{- range list "node" "root" "monitor" }}
             - {name: SECRET_{{ . }}, value: {{ include "tenure.secret" (list $ .) | quote }}}

@@ -1,6 +1,9 @@
 {{- /* Refuses what values.schema.json cannot express, or cannot explain. This file renders nothing. */ -}}
 {{- $name := include "tenure.name" . }}
 
+{{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
+  {{- fail "enabled=false works only if a parent chart names it in the condition of its dependency, such as tenure.enabled" }}
+{{- end }}
 {{- range list "nodeId" "clusterId" "members" "bindAddress" "dataDir" "redis.port" "redis.clusterPort" "redis.bindAddress" "http.port" "http.bindAddress" "security.ca" "security.certificate" "security.key" "security.realm" }}
   {{- $path := splitList "." . }}
   {{- $parent := eq (len $path) 1 | ternary $.Values.settings (get $.Values.settings (first $path) | default dict) }}
@@ -32,13 +35,17 @@
 {{- if and (has .Values.tls.mode (list "generate" "cert-manager")) (ne (uniq $secrets | len) (len $secrets)) }}
   {{- fail (printf "the names in tls.secrets must differ from each other and from %s-ca" $name) }}
 {{- end }}
-{{- if ne (eq .Values.tls.mode "cert-manager") (not (empty .Values.tls.issuerRef.name)) }}
-  {{- fail "set both tls.mode=cert-manager and tls.issuerRef.name, or neither" }}
+{{- if and .Values.tls.createIssuer (has (print $name "-issuer") $secrets) }}
+  {{- fail (printf "the names in tls.secrets must differ from %s-issuer" $name) }}
+{{- end }}
+{{- if ne (list .Values.tls.issuerRef.name .Values.tls.createIssuer | compact | len) (eq .Values.tls.mode "cert-manager" | ternary 1 0) }}
+  {{- fail "tls.mode=cert-manager needs either tls.createIssuer=true or tls.issuerRef.name, and the other modes take neither" }}
 {{- end }}
 {{- if and .Values.backup.enabled (not .Values.backup.claim) }}
   {{- fail "backup.enabled needs backup.claim, the name of an existing PersistentVolumeClaim for the backups" }}
 {{- end }}
 
+{{- /* scripts/check-sync.sh repeats the checks from here on that depend on the Kubernetes cluster. */}}
 {{- if .Values.restore.file }}
   {{- if not (and .Values.restore.claim .Values.clusterId) }}
     {{- fail "restore.file needs restore.claim, which has the backup, and a clusterId that differs from that of the backup" }}
@@ -48,7 +55,7 @@
 {{- end }}
 
 {{- /* The upgrade that ends a restore deletes its Job, and the first pod would found an empty cluster on an empty volume. */}}
-{{- if and .Release.IsUpgrade .Values.restore.claim }}
+{{- if .Release.IsUpgrade }}
   {{- $job := lookup "batch/v1" "Job" .Release.Namespace (print $name "-restore") }}
   {{- if and $job (not (dig "status" "succeeded" 0 $job)) }}
     {{- fail (printf "the Job %s-restore has not succeeded. Wait for it, or read its log, uninstall the release and restore again" $name) }}
@@ -56,7 +63,7 @@
 {{- end }}
 
 {{- /* Claims outlive a release. A member whose claim gets no pod would be missing from the majority. */}}
-{{- $unused := printf "data-%s-%d" $name (empty .Values.restore.file | ternary (int .Values.replicas) 1) }}
+{{- $unused := include "tenure.unusedClaim" . }}
 {{- if and .Release.IsInstall (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $unused) }}
   {{- if .Values.restore.file }}
     {{- fail (printf "the claim %s has data of an earlier cluster. Delete that cluster's claims, or restore under another release name" $unused) }}

@@ -10,6 +10,9 @@ metadata:
     {{- include "tenure.labels" (list . "node") | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+    # The sync that ends the restore no longer renders this claim.
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
 spec:
   {{- include "tenure.claimSpec" . | nindent 2 }}
 ---

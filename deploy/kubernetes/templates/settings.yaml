@@ -25,8 +25,9 @@ metadata:
 data:
   # The list is here and not in the pod template, so that a change of replicas restarts no pod.
   cluster: {{ join "," $addresses | quote }}
-  # The check before the next upgrade reads these two.
+  # The checks before the next upgrade read these three.
   replicas: {{ .Values.replicas | quote }}
   fixedValues: {{ include "tenure.fixedValues" . | quote }}
+  restoreFile: {{ quote .Values.restore.file }}
   node.yaml: |
     {{- include "tenure.settings" . | nindent 4 }}

@@ -1,5 +1,7 @@
 {{- $name := include "tenure.name" . }}
 {{- $ports := .Values.ports }}
+{{- /* "helm upgrade --reuse-values" omits values that the installed chart lacks. */}}
+{{- $shutdownDelay := hasKey .Values "shutdownDelaySeconds" | ternary .Values.shutdownDelaySeconds 5 | int }}
 {{- $nodes := dict "matchLabels" (include "tenure.selector" (list . "node") | fromYaml) -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -20,7 +22,7 @@ spec:
     spec:
       {{- include "tenure.podSpec" . | nindent 6 }}
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ add 30 $shutdownDelay }}
       affinity:
         {{- if .Values.affinity }}
         {{- toYaml .Values.affinity | nindent 8 }}
@@ -42,7 +44,6 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       containers:
-        # No preStop hook removes the member, because it would also run on every restart and drain.
         - name: node
           {{- include "tenure.container" . | nindent 10 }}
           args:
@@ -64,6 +65,9 @@ spec:
             - {name: redis, containerPort: {{ $ports.redis }}}
             - {name: redis-cluster, containerPort: {{ $ports.redisCluster }}}
             - {name: http, containerPort: {{ $ports.http }}}
+          # Services send new connections to a pod for a moment after its deletion. The hook must not remove the member, because it
+          # also runs on every restart and drain. The built-in sleep action would need Kubernetes 1.30.
+          lifecycle: {preStop: {exec: {command: [sleep, {{ quote $shutdownDelay }}]}}}
           # /livez responds as soon as the JVM has allocated its heap, before the node has joined or read its log.
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
           livenessProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3}

@@ -11,6 +11,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  {{- include "tenure.hookDeadline" . | nindent 2 }}
   template:
     metadata:
       {{- include "tenure.podMetadata" (list . "upgrade-check") | nindent 6 }}

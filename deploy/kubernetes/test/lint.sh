@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The quick checks of the chart, which CI runs: helm lint and the rendering of its main variants, its refusal of bad values, and a node's
-# check of the rendered settings. It needs a built node.jar. Without helm in the PATH, it installs one with micromamba.
+# The quick checks of the chart, which CI runs: helm lint and the rendering of its main variants, its refusal of bad values, its alerts,
+# the scripts of its Jobs, and a node's check of the rendered settings. It needs a built node.jar and promtool.
+# Without helm in the PATH, it installs one with micromamba.
 set -euo pipefail
 chart="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 work="$(mktemp -d)"
@@ -18,14 +19,15 @@ if ! command -v helm > /dev/null; then
   PATH="$work/helm/bin:$PATH"
 fi
 
-render() { helm template db "$chart" --namespace apps "$@"; }
+render() { helm template db "$chart" --namespace apps --api-versions monitoring.coreos.com/v1/PrometheusRule "$@"; }
 
 # The chart must render exactly these kinds besides those that it always has, and each of the texts.
 variant() { # VALUES KINDS TEXT...
   local kinds text
   helm lint --strict --quiet "$chart" --set "$1"
   render --set "$1" > "$work/rendered"
-  kinds="$(sed -n 's/^kind: //p' "$work/rendered" | grep -vxE 'ConfigMap|Service|StatefulSet|PodDisruptionBudget' | LC_ALL=C sort | xargs)"
+  kinds="$(awk '/^# Source:/ { skips = /sync-check/ } !skips && /^kind: / { print $2 }' "$work/rendered" \
+    | grep -vxE 'ConfigMap|Service|StatefulSet|PodDisruptionBudget' | LC_ALL=C sort | xargs)"
   [ "$kinds" = "$2" ] || fail "$1 renders '$kinds' instead of '$2'"
   for text in "${@:3}"; do
     grep -qF -- "$text" "$work/rendered" || fail "$1 does not render: $text"
@@ -39,16 +41,22 @@ refused() { # VALUES TEXT
 
 version="$(java -jar "$chart/../../node/target/node.jar" --version)"
 variant replicas=3 "Job Job Role RoleBinding ServiceAccount" "tenure:${version#tenure }\"" "verbs: [create]" "realm: db-tenure.apps" \
-  "initialDelaySeconds: 30"
+  "initialDelaySeconds: 30" 'preStop: {exec: {command: [sleep, "5"]}}' "GracePeriodSeconds: 35" "activeDeadlineSeconds: 1800"
 variant tls.mode=none,replicas=1,serviceMonitor.enabled=true,image.repository=localhost:5000/tenure "Job ServiceMonitor" \
   "security: none" 'cluster: "db-tenure-0.db-tenure-pods.apps.svc:7200"'
 variant tls.mode=cert-manager,tls.issuerRef.name=ca,antiAffinity=required,serviceMonitor.enabled=true \
   "Certificate Certificate Certificate Job ServiceMonitor" '["*.db-tenure-pods.apps.svc",' urn:tenure:db-tenure.apps:monitor \
-  requiredDuringScheduling "scheme: https"
+  requiredDuringScheduling "scheme: https" '"*.db-tenure-pods.apps.svc.cluster.local"'
+variant tls.mode=cert-manager,tls.createIssuer=true "Certificate Certificate Certificate Certificate Issuer Issuer Job" \
+  "rotationPolicy: Never" "duration: 87600h" "issuerRef: {kind: Issuer, name: db-tenure-issuer}"
+# An upgrade with --reuse-values lacks the values that are newer than the installed chart.
+backups=tls.mode=none,backup.enabled=true,backup.claim=b,serviceMonitor.enabled=true
+variant "$backups,backup.timeoutSeconds=null,shutdownDelaySeconds=null,tls.createIssuer=null" "CronJob Job PrometheusRule ServiceMonitor" \
+  "activeDeadlineSeconds: 10800" '[sleep, "5"]'
 variant 'tls.mode=secrets,tls.secrets.node=own,tls.caConfigMap=cas,backup.enabled=true,backup.claim=b,image.pullSecrets={r},nodeSelector.a=b' \
   "CronJob Job" 'secretName: "own"' 'name: "cas"' 'name: "r"' "a: b"
 variant tls.mode=secrets,clusterId=new,restore.claim=b,restore.file=f,restore.withoutUsers=true "Job Job PersistentVolumeClaim" \
-  "replicas: 0" --without-users
+  "replicas: 0" --without-users "sync-options: Prune=false,Delete=false" 'restoreFile: "f"'
 
 refused replicas=0 replicas
 refused replica=5 replica
@@ -64,6 +72,24 @@ refused settings.http.port=80 "remove settings.http.port"
 refused settings.security=none "set tls.mode to none"
 refused backup.enabled=true backup.claim
 refused restore.file=f,restore.claim=b clusterId
+refused tls.createIssuer=true tls.mode=cert-manager
+refused tls.mode=cert-manager,tls.createIssuer=true,tls.issuerRef.name=ca either
+refused enabled=false "parent chart"
+
+mkdir -p "$work/parent/charts"
+cp -R "$chart" "$work/parent/charts/tenure"
+echo '{apiVersion: v2, name: parent, version: 1.0.0, dependencies: [{name: tenure, version: "*", condition: tenure.enabled}]}' \
+  > "$work/parent/Chart.yaml"
+[[ "$(helm template db "$work/parent" --set tenure.enabled=true)" == *StatefulSet* ]] || fail "a parent chart cannot turn the chart on"
+helm template db "$work/parent" --set tenure.enabled=false > /dev/null || fail "a parent chart cannot turn the chart off"
+
+command -v promtool > /dev/null || fail "install promtool, which Debian has in the package prometheus"
+render --set "$backups,backup.timeoutSeconds=3600" --show-only templates/backup-alerts.yaml | sed '1,/^spec:/d' > "$work/rules.yaml"
+cp "$chart/test/backup-alerts.yaml" "$work"
+promtool test rules "$work/backup-alerts.yaml" > "$work/checked" 2>&1 || fail "the alerts for backups are wrong: $(cat "$work/checked")"
+
+# shellcheck source=deploy/kubernetes/test/jobs.sh
+. "$chart/test/jobs.sh"
 
 # Runs the check before an upgrade as it is rendered, with its files in $work. No cluster is installed, so it checks only the settings.
 check_upgrade() { # VALUES

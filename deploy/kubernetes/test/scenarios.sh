@@ -81,6 +81,14 @@ require_refusal() { # JOB REASON COMMAND...
   grep -F "$2" "$work/pods/$pod/stderr" || fail "the refusal does not say '$2': $(cat "$work/pods/$pod/stderr")"
 }
 
+# Runs the check before a sync as Argo CD does, from a chart that was rendered without the cluster.
+check_sync() { # VALUES
+  kubectl delete job tenure-sync-check --ignore-not-found
+  helm template tenure "$chart" --set "$1" --show-only templates/sync-check-job.yaml | kubectl apply -f -
+  kubectl wait --for=jsonpath='{.status.conditions[0].status}'=True --timeout 2m job/tenure-sync-check
+  [ "$(kubectl get job tenure-sync-check -o jsonpath='{.status.succeeded}')" = 1 ]
+}
+
 # Whether all pods are ready, and the members are exactly one voter for each of them.
 has_voters() { # COUNT
   [ "$(kubectl get statefulset tenure -o jsonpath='{.status.replicas} {.status.readyReplicas}')" = "$1 $1" ] \
@@ -186,16 +194,25 @@ reinstallation() {
   uninstall
   if install --set replicas=1 2> "$work/logs/refusal"; then fail "a reinstallation has left out two members"; fi
   grep -F "data-tenure-1 is left" "$work/logs/refusal"
+  require_refusal sync-check "data-tenure-1 is left" check_sync replicas=1
   install --wait
   await "three voters" has_voters 3
   acknowledged | require_writes
 }
 
 a_restore() {
-  local missing
+  local missing absent=clusterId=restored,restore.claim=backups,restore.file=absent
+  require_refusal sync-check "would stop all pods" check_sync "$absent"
   uninstall
   kubectl delete pvc data-tenure-{0,1,2}
+  install --set "$absent"
+  kubectl wait --for=condition=failed --timeout 2m job/tenure-restore
+  require_refusal sync-check "has not succeeded" check_sync clusterId=restored
+  if upgrade --set restore.file=,restore.claim= 2> "$work/logs/refusal"; then fail "the pods have started after a failed restore"; fi
+  grep -F "has not succeeded" "$work/logs/refusal"
+  helm uninstall tenure --wait
   install --wait --wait-for-jobs --set "clusterId=restored,restore.claim=backups,restore.file=${backup_files[0]##*/}"
+  check_sync clusterId=restored
   upgrade --set restore.file=
   await "three voters" has_voters 3
   require_writes < "$work/in-backup"
