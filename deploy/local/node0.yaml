@@ -51,7 +51,7 @@ http:
 #   > security:
 #   >   ca: ca.pem                   # The trusted CAs.
 #   >   certificate: node0.pem       # This node's certificate.
-#   >   key: node0.key               # Its key, unencrypted and in PKCS#8.
+#   >   key: node0.key               # Its key, unencrypted.
 #   >   realm: local                 # The name in all certificates of the cluster. By default, it is the clusterId.
 #   >   stage: require               # A running cluster moves to TLS through accept, connect and require.
 #   >   openMetrics: false           # With true, /metrics needs no certificate or token.
