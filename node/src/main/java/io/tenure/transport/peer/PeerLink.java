@@ -5,7 +5,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.tenure.cluster.Membership;
@@ -306,10 +305,7 @@ final class PeerLink {
     }
 
     private void setUp(Channel channel) {
-        if (channel instanceof EpollSocketChannel epoll) {
-            // Otherwise a link that was cut for a while would wait for TCP's own retries, which are minutes apart.
-            epoll.config().setTcpUserTimeout(limits.connectMillisMax());
-        }
+        LinkTimeout.set(channel, network, limits.connectMillisMax());
         FrameDecoder decoder = ConnectHandshake.newDecoder();
         int revisionBefore = membership.known().revision();
         // After the handshake, the peer sends nothing on this connection.

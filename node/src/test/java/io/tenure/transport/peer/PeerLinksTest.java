@@ -77,6 +77,32 @@ class PeerLinksTest {
         }
     }
 
+    /** A port whose backlog is full ignores new connections, as a cut network does. */
+    @Test
+    void javasOwnTransportEndsALinkOnlyWhenItsPathIsCut() throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PeerNode one = new PeerNode(
+                        PeerNode.identity(1),
+                        peers(2, new HostPort("127.0.0.1", other.getLocalPort())),
+                        PeerNode.ANY_PORT,
+                        new PeerLinkLimits(1 << 20, 5, 50, 200),
+                        Transport.NIO)) {
+            other.setSoTimeout(10_000);
+            one.links.open();
+            try (Socket accepted = other.accept()) {
+                welcome(accepted);
+                Await.until("the link", () -> one.links.isUp(2));
+                try (Socket probe = other.accept()) {
+                    assertThat(probe.getInputStream().read()).isEqualTo(-1);
+                }
+                assertThat(one.lost).isEmpty();
+
+                Await.until("the end of the link", () -> one.lost.contains(2));
+                assertThat(one.gone).isEmpty();
+            }
+        }
+    }
+
     @Test
     void aNameIsLookedUp() throws Exception {
         try (PeerNode two = node(2, members(), PeerNode.ANY_PORT);
