@@ -12,8 +12,10 @@ import io.tenure.stage.Clock;
 import io.tenure.stage.LatencyHistogram;
 import io.tenure.stage.TaskPipeline;
 import io.tenure.storage.disk.DiskFullException;
+import io.tenure.storage.disk.LibraryDirectory;
 import io.tenure.storage.format.CorruptionException;
 import io.tenure.storage.format.StorageException;
+import io.tenure.transport.NativeTransport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -95,6 +97,8 @@ public final class TenureNode implements NodeProcess {
      * @throws io.tenure.storage.format.StorageException if the directory cannot be used; the message says what to do
      */
     public static TenureNode start(Settings settings) {
+        NativeTransport.load(LibraryDirectory.find(settings.dataDir()));
+        ScriptWarnings.of(settings).forEach(LOGGER::warn);
         return start(
                 new TenureNode(settings, new NodeSecurity(settings), new ProcessResources(1, RESOLVER_THREADS), true));
     }

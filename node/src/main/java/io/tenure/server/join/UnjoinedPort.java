@@ -6,7 +6,9 @@ import io.tenure.protocol.HostPort;
 import io.tenure.server.AbsentAddressException;
 import io.tenure.server.NodeSecurity;
 import io.tenure.stage.Clock;
+import io.tenure.storage.disk.LibraryDirectory;
 import io.tenure.transport.ClientMemory;
+import io.tenure.transport.NativeTransport;
 import io.tenure.transport.Network;
 import io.tenure.transport.client.RefusingPort;
 import java.net.BindException;
@@ -30,6 +32,7 @@ final class UnjoinedPort implements AutoCloseable {
         this.clusterId = settings.clusterId();
         this.hasFoundCluster = hasFoundCluster;
         Clock clock = System::nanoTime;
+        NativeTransport.load(LibraryDirectory.find(settings.dataDir()));
         network = Network.open(
                         task -> new Thread(task, "tenure-unjoined"),
                         clock,

@@ -27,7 +27,7 @@ public final class MemoryClient {
             @Override
             protected void initChannel(Channel channel) {
                 // With a clock that stands, no request has to wait for its turn.
-                Network network = new Network(channel.eventLoop(), Transport.best(), () -> 0, Runnable::run);
+                Network network = new Network(channel.eventLoop(), Transport.NIO, () -> 0, Runnable::run);
                 new ClientServer(network, node, gateway, ClientServerLimits.of(10_000, valueBytesMax)).accept(channel);
             }
         });

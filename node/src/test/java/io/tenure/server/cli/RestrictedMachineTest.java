@@ -1,0 +1,90 @@
+package io.tenure.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.protocol.Transport;
+import io.tenure.server.TenureNode;
+import io.tenure.transport.FreePorts;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The start of a node on a machine that lacks something. Each needs its own JVM, because Netty loads its library only once. */
+@Tag("full")
+@EnabledOnOs(OS.LINUX)
+final class RestrictedMachineTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void epollLoadsWithoutAUsableTemporaryDirectory() throws Exception {
+        // Not even root can create a file there.
+        assertThat(start("-Djava.io.tmpdir=/proc")).contains("transport: epoll").doesNotContain("cannot load");
+        assertThat(directory).isDirectoryNotContaining("glob:**.{so,tmp}");
+    }
+
+    @Test
+    void aNodeWarnsIfItLacksEpollOrMemoryForScripts() throws Exception {
+        assertThat(start("-Dio.netty.native.workdir=/proc", "-Xmx" + machineBytes() * 5 / 4 / 1024 + "k"))
+                .contains("transport: nio", "cannot load the library for epoll", "killed for lack of memory");
+    }
+
+    private static long machineBytes() {
+        return ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class)
+                .getTotalMemorySize();
+    }
+
+    private String start(String... options) throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        Path settings = Files.writeString(directory.resolve("node.yaml"), """
+                nodeId: 0
+                clusterId: test
+                dataDir: '%s'
+                members: [{id: 0, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                redis: {port: %d}
+                """.formatted(
+                        directory.resolve("data"), ports.get(0), ports.get(1), ports.get(2)));
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(
+                List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path")));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("--add-"))
+                .forEach(command::add);
+        command.addAll(List.of(options));
+        command.addAll(List.of(StartOnly.class.getName(), "--conf", settings.toString()));
+        Path output = directory.resolve("output.txt");
+        Process node = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(node.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            return Files.readString(output);
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    static final class StartOnly {
+        private StartOnly() {}
+
+        public static void main(String[] args) {
+            System.exit(Main.commandLine(settings -> {
+                        TenureNode node = TenureNode.start(settings);
+                        System.out.println("transport: " + Transport.best().name());
+                        node.close();
+                        return node;
+                    })
+                    .execute(args));
+        }
+    }
+}
