@@ -231,7 +231,8 @@ final class Follower implements RoleState {
 
     /**
      * The entries before the first write that this log lacks: all that is taken while the disk is full, as if the leader had
-     * sent no more. NO-OPs are few and small, and a new leader can't serve all reads before its own is committed.
+     * sent no more. NO-OPs are few and small, and a new leader can't serve all reads before its own is committed. Writes that
+     * hold up such an entry are taken too, if the leader asks for that.
      */
     private List<Entry> withoutNewWrites(Message.AppendEntry message) {
         List<Entry> entries = message.entries();
@@ -241,7 +242,7 @@ final class Follower implements RoleState {
             long index = message.prev().index() + count + 1;
             boolean held = index <= node.log.base().index()
                     || (index <= node.log.lastIndex() && node.log.term(index) == entry.term());
-            if (!held && !entry.usesDiskReserve()) {
+            if (!held && !entry.usesDiskReserve() && !(message.usesDiskReserve() && takeFromReserve(entry))) {
                 break;
             }
             count++;
@@ -249,7 +250,14 @@ final class Follower implements RoleState {
         return entries.subList(0, count);
     }
 
-    /** Appends what is new; truncates only on a real conflict, as messages may be late or repeated. */
+    /** The size of an entry in memory is more than that of its line and its index record. */
+private boolean takeFromReserve(Entry entry) {
+if (hasOutgrownMemory() || entry.memoryBytes() > node.diskSpareBytes) { return false; }
+node.diskSpareBytes -= entry.memoryBytes();
+return true;
+}
+
+/** Appends what is new; truncates only on a real conflict, as messages may be late or repeated. */
     private boolean appendNew(long prevIndex, List<Entry> entries) {
         boolean appended = false;
         long index = prevIndex;

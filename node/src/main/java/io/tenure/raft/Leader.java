@@ -54,9 +54,9 @@ final class Leader implements RoleState {
         this.roundTrips = new RoundTrips(configuration.members().size());
         this.followers = new Followers(node);
         this.holders = new ReadHolders(node, followers);
-        this.replication = new Replication(node, lease, holders, this::vouches);
-        this.reads = new LeaderReads(node);
         this.disks = new FullDisks(node, followers, lease);
+this.replication = new Replication(node, lease, holders, disks, this::vouches);
+        this.reads = new LeaderReads(node);
         this.commitWatch = new CommitWatch(node, followers);
         this.notice = new CommitNotice(node.commitIndex());
         this.askedSinceNanos = node.now;
@@ -129,6 +129,7 @@ final class Leader implements RoleState {
     void reconfigure(Configuration next) {
         int[] oldSlots = next.slotsIn(node.configuration());
         node.appendConfiguration(next);
+disks.onReserveEntry();
         followers.follow(node.log.lastIndex());
         roundTrips.reconfigure(oldSlots);
         lease.reconfigure(next.quorum(), oldSlots, next.slotOf(node.self()));
@@ -187,7 +188,9 @@ final class Leader implements RoleState {
         }
     }
 
-    boolean takesOnlyDeletions() {
+    FullDisks disks() { return disks; }
+
+boolean takesOnlyDeletions() {
         return disks.areScarce();
     }
 
@@ -457,6 +460,7 @@ final class Leader implements RoleState {
         askedSinceNanos = node.now;
         heartbeatDueNanos = node.now;
         node.appendNoOp();
+disks.onReserveEntry();
     }
 
     /**

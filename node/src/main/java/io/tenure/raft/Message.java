@@ -70,18 +70,14 @@ public sealed interface Message extends PeerMessage {
      * @param seq the leader's number for this message, echoed in the reply; by it the leader finds the send time
      * @param echo how new the follower's data can be; null if the leader can't vouch for it
      * @param timeMillis cluster time
+     * @param usesDiskReserve whether a follower with a full disk should store the entries in its reserve
      */
-    record AppendEntry(
-            long term,
-            EntryId prev,
-            List<Entry> entries,
-            long leaderCommit,
-            long leaseMillis,
-            long leaseEpoch,
-            long seq,
-            Echo echo,
-            long timeMillis)
-            implements Message {
+record AppendEntry(long term, EntryId prev, List<Entry> entries, long leaderCommit, long leaseMillis, long leaseEpoch, long seq, Echo echo, long timeMillis, boolean usesDiskReserve) implements Message {
+/** For a follower that has free space. */
+public AppendEntry(long term, EntryId prev, List<Entry> entries, long leaderCommit, long leaseMillis, long leaseEpoch, long seq, Echo echo, long timeMillis) {
+this(term, prev, entries, leaderCommit, leaseMillis, leaseEpoch, seq, echo, timeMillis, false);
+}
+
         /** Before cluster time has begun. */
         public AppendEntry(
                 long term,

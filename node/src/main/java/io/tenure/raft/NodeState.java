@@ -87,6 +87,10 @@ final class NodeState {
     /** Whether no writes are taken, as the disk has no room for more. */
     boolean diskFull;
 
+/** See {@link Input.DiskSpace#spareBytes}. */
+long diskSpareBytes;
+
+
     DiskRoom diskRoom = DiskRoom.PLENTY;
 
     /** When the disk was looked at for that. */

@@ -90,6 +90,7 @@ public final class Raft {
         } else if (input instanceof Input.SnapshotWritten written) {
             onCompacted(written.base());
         } else if (input instanceof Input.DiskSpace space) {
+node.diskSpareBytes = space.spareBytes();
             node.onDiskSpace(space.full(), space.lookedNanos());
             if (!space.full() && role instanceof Follower follower) {
                 follower.hastenElection();
@@ -205,7 +206,13 @@ public final class Raft {
                 : new Reconfiguration(node, leading()).obstacleTo(next);
     }
 
-    /** A member of {@link #configuration}, as this leader sees it. */
+    /** Whether this leader knows that a member's disk or memory is full. */
+public boolean isFull(int member) { return leading().disks().isFull(member); }
+
+/** The full voters that this leader's NO-OP or latest administrative entry waits for. */
+public List<Integer> awaitedFullVoters() { return leading().disks().awaitedVoters(); }
+
+/** A member of {@link #configuration}, as this leader sees it. */
     public MemberHealth healthOf(int member) {
         return leading().healthOf(member);
     }
@@ -690,6 +697,7 @@ public final class Raft {
     private void onAdminister(Entry entry) {
         if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !handover.isUnderWay()) {
             node.append(entry);
+leader.disks().onReserveEntry();
         }
     }
 

@@ -10,6 +10,7 @@ final class Replication {
     private final Parameters parameters;
     private final LeaderLease lease;
     private final ReadHolders holders;
+private final FullDisks disks;
     private final BooleanSupplier vouches;
     private boolean asksForPromises;
 
@@ -20,7 +21,8 @@ final class Replication {
     private long lastEntriesLogEnd;
 
     /** Makes it; {@code vouches} tells whether all that clients were told so far is at or below the commit index. */
-    Replication(NodeState node, LeaderLease lease, ReadHolders holders, BooleanSupplier vouches) {
+    Replication(NodeState node, LeaderLease lease, ReadHolders holders, FullDisks disks, BooleanSupplier vouches) {
+this.disks = disks;
         this.holders = holders;
         this.vouches = vouches;
         this.node = node;
@@ -100,11 +102,14 @@ final class Replication {
     private boolean replicateToFullDisk(Progress follower) {
         long first = follower.nextIndex();
         boolean inWindow = first >= node.log.firstInWindow() && first <= node.log.lastIndex();
-        if (!inWindow || !follower.maySend() || !node.log.entry(first).usesDiskReserve()) {
+        if (!inWindow || !follower.maySend() ) {
             return false;
         }
-        send(follower, List.of(node.log.entry(first)));
-        return true;
+        Entry next = node.log.entry(first);
+List<Entry> entries = next.usesDiskReserve() ? List.of(next) : disks.takeWritesForReserve(follower);
+if (entries.isEmpty()) { return false; }
+send(follower, entries);
+return true;
     }
 
     private void sendSnapshot(Progress follower) {
@@ -140,7 +145,7 @@ final class Replication {
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
                         echoFor(follower, prevIndex + entries.size()),
-                        node.time.reading().millis()));
+                        node.time.reading().millis(), follower.isDiskFull() && !entries.isEmpty()));
     }
 
     /** Null unless this leader holds its lease. A follower that takes a message with a grant has all that is committed. */

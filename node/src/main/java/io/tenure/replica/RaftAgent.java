@@ -243,7 +243,7 @@ final class RaftAgent implements Stage {
                 snapshots.onDiskScarce(raft.log().lastIndex(), store.dataBytes());
             }
             disk = space;
-            inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos()));
+            inputs.add(new Input.DiskSpace(space.isFull(), space.lookedNanos(), space.spareBytes()));
         }
         if (queues.log().wantedSnapshot.get() > 0) {
             snapshots.onWanted(queues.log().wantedSnapshot.getAndSet(0));

@@ -90,7 +90,7 @@ final class SimPost {
                 append.leaseEpoch(),
                 append.seq(),
                 echo,
-                append.timeMillis());
+                append.timeMillis(), append.usesDiskReserve());
     }
 
     /** A node sends an old release nothing of a newer format. */

@@ -1,5 +1,6 @@
 package io.tenure.replica.members;
 
+import java.util.function.IntPredicate;
 import io.tenure.cluster.MemberFormats;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
@@ -63,7 +64,12 @@ public final class FormatUpgrade {
     /** An older node responds, but is sent nothing after the upgrade. If the commit needed it, all writes would wait. */
     public Obstacle obstacle() {
         Configuration current = raft.configuration();
-        return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
+        IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
+List<Integer> full = current.idsOf(member -> member.votes() && raft.isFull(member.id()));
+if (!full.isEmpty() && current.isQuorum(storesWrites) && !current.isQuorum(storesWrites.and(this::allowsUpgrade))) {
+return new Obstacle(Obstacle.Kind.VOTERS_FULL, full);
+}
+return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
                 ? null
                 : new Obstacle(Obstacle.Kind.NO_QUORUM, current.idsOf(member -> isSilent(member.id())));
     }

@@ -63,7 +63,7 @@ public final class MemberRequests {
     /** Returns the leader's response; {@code step} passes an input to the core. */
     public Response serve(long ticket, MembersRequest request, Consumer<Input> step) {
         try {
-            Optional<String> waitingFor = ChangePlan.isChange(request) ? proceed(request, step) : Optional.empty();
+            Optional<String> waitingFor = ChangePlan.isChange(request) ? proceed(request, step).map(this::withFullVoters) : Optional.empty();
             return new Response.Administered(
                     ticket,
                     raft.currentTerm(),
@@ -156,7 +156,12 @@ public final class MemberRequests {
         }
     }
 
-    private static String describeCommit(MembersRequest request, Configuration configuration) {
+    private String withFullVoters(String waitingFor) {
+List<Integer> full = raft.awaitedFullVoters();
+return full.isEmpty() ? waitingFor : waitingFor + ": " + describe(new Obstacle(Obstacle.Kind.VOTERS_FULL, full));
+}
+
+private static String describeCommit(MembersRequest request, Configuration configuration) {
         if (request.hasUpdate() && !configuration.isJoint()) {
             return "the update is being committed";
         }
@@ -176,6 +181,7 @@ public final class MemberRequests {
             case LEARNER_BEHIND -> who + " is catching up";
             case NO_QUORUM ->
                 "there would be no majority without " + who + ", which the leader finds down or far behind";
+case VOTERS_FULL -> "the disk or memory of " + who + " is full, and there is no majority otherwise; free some space there";
         };
     }
 
