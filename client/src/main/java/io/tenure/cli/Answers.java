@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import java.util.Objects;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.Kv.Format;
@@ -33,7 +34,7 @@ final class Answers {
             "LAST",
             "COMMIT",
             "MEMORY MIB",
-            "VERSION",
+            "VERSION", "FORMAT",
             "");
 
     private Answers() {}
@@ -249,9 +250,10 @@ final class Answers {
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
                             report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
+Objects.toString(report.numbers().get("format"), "-"),
                             report.trouble()))
                     .orElseGet(() -> List.of(
-                            id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", "-", node.error())));
+                            id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", "-", "-", node.error())));
         }
         if (!status.cluster().isEmpty()) {
             out.println("cluster " + status.cluster());

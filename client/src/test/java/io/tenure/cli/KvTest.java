@@ -224,7 +224,7 @@ class KvTest {
         assertThat(kv("status")).isZero();
         assertThat(out.toString().lines().toList()).hasSize(5).satisfies(lines -> {
             assertThat(lines.get(0)).isEqualTo("cluster fake");
-            assertThat(lines.get(1)).startsWith("NODE  ADDRESS").endsWith("MEMORY MIB  VERSION");
+            assertThat(lines.get(1)).startsWith("NODE  ADDRESS").endsWith("MEMORY MIB  VERSION  FORMAT");
             assertThat(lines.get(2)).endsWith(" <0.2.0");
             assertThat(lines.get(3))
                     .contains("LEADER")

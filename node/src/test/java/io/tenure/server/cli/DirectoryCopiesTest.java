@@ -90,7 +90,9 @@ final class DirectoryCopiesTest {
         start("data", 2);
 
         awaitTrouble(2, "node 1 is refused until it rejoins");
-        assertThat(KvRun.of(client, "status").out()).contains("node 1 is refused until it rejoins", "tenure rejoin");
+        assertThat(KvRun.of(client, "status").out())
+                .contains("FORMAT", "tenure rejoin")
+                .containsPattern(" 1 +node 1 is refused until it rejoins");
         assertThat(report(1).orElseThrow().numbers()).containsEntry("refused", 1L);
 
         stop("data", 1);
