@@ -1,6 +1,5 @@
 package io.tenure.cli;
 
-import java.util.Objects;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tenure.cli.Kv.Format;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -34,7 +34,8 @@ final class Answers {
             "LAST",
             "COMMIT",
             "MEMORY MIB",
-            "VERSION", "FORMAT",
+            "VERSION",
+            "FORMAT",
             "");
 
     private Answers() {}
@@ -250,10 +251,22 @@ final class Answers {
                             String.valueOf(report.commitIndex()),
                             memory(report.numbers()),
                             report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
-Objects.toString(report.numbers().get("format"), "-"),
+                            Objects.toString(report.numbers().get("format"), "-"),
                             report.trouble()))
                     .orElseGet(() -> List.of(
-                            id, node.address(), "UNREACHABLE", "-", "-", "-", "-", "-", "-", "-", "-", "-", node.error())));
+                            id,
+                            node.address(),
+                            "UNREACHABLE",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            node.error())));
         }
         if (!status.cluster().isEmpty()) {
             out.println("cluster " + status.cluster());

@@ -225,12 +225,12 @@ class KvTest {
         assertThat(out.toString().lines().toList()).hasSize(5).satisfies(lines -> {
             assertThat(lines.get(0)).isEqualTo("cluster fake");
             assertThat(lines.get(1)).startsWith("NODE  ADDRESS").endsWith("MEMORY MIB  VERSION  FORMAT");
-            assertThat(lines.get(2)).endsWith(" <0.2.0");
+            assertThat(lines.get(2)).endsWith(" <0.2.0   -");
             assertThat(lines.get(3))
                     .contains("LEADER")
                     .contains("320 ms")
                     .contains("50 / 350 / 400..700")
-                    .endsWith("3 of 60     1.2.3");
+                    .endsWith("3 of 60     1.2.3    -");
             assertThat(lines.get(4)).startsWith("2 ").endsWith("connection refused");
         });
         assertThat(kv("status", "-o", "json")).isZero();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -36,6 +37,7 @@ public final class KnownPeers {
     /** Those that knew, when they connected last, that they have forgotten. */
     private final Set<Integer> rejoining = new HashSet<>();
 
+    private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
     private final MemberFormats formats;
     private final Quarantine quarantine;
     private final PeerProcesses processes = new PeerProcesses(this);
@@ -89,6 +91,15 @@ public final class KnownPeers {
 
     public Quarantine quarantine() {
         return quarantine;
+    }
+
+    /** The peer address that a member stated when it was last admitted, or the empty string. Any thread. */
+    public String statedAddress(int peer) {
+        return addresses.getOrDefault(peer, "");
+    }
+
+    void onAddressStated(int peer, String address) {
+        addresses.put(peer, address);
     }
 
     public PeerProcesses processes() {
@@ -240,6 +251,7 @@ public final class KnownPeers {
      */
     void forget(IntPredicate isRemoved) {
         formats.forget(isRemoved);
+        addresses.keySet().removeIf(isRemoved::test);
 
         List<Integer> oldest = known.keySet().stream()
                 .filter(isRemoved::test)

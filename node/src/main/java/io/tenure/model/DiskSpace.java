@@ -24,9 +24,11 @@ public record DiskSpace(String folder, long lookedNanos, long usableBytes, long 
     }
 
     /** What a full disk can still give to writes that hold up a change of members. A quarter of the reserve stays free for votes. */
-public long spareBytes() { return Math.max(0, usableBytes - reserveBytes / 4); }
+    public long spareBytes() {
+        return Math.max(0, usableBytes - reserveBytes / 4);
+    }
 
-/** Whether it is not full, but what is left is kept for the way out. */
+    /** Whether it is not full, but what is left is kept for the way out. */
     public boolean isScarce() {
         return !isFull() && usableBytes - reserveBytes < wayOutBytes;
     }

@@ -251,13 +251,15 @@ final class Follower implements RoleState {
     }
 
     /** The size of an entry in memory is more than that of its line and its index record. */
-private boolean takeFromReserve(Entry entry) {
-if (hasOutgrownMemory() || entry.memoryBytes() > node.diskSpareBytes) { return false; }
-node.diskSpareBytes -= entry.memoryBytes();
-return true;
-}
+    private boolean takeFromReserve(Entry entry) {
+        if (hasOutgrownMemory() || entry.memoryBytes() > node.diskSpareBytes) {
+            return false;
+        }
+        node.diskSpareBytes -= entry.memoryBytes();
+        return true;
+    }
 
-/** Appends what is new; truncates only on a real conflict, as messages may be late or repeated. */
+    /** Appends what is new; truncates only on a real conflict, as messages may be late or repeated. */
     private boolean appendNew(long prevIndex, List<Entry> entries) {
         boolean appended = false;
         long index = prevIndex;

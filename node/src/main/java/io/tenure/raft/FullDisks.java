@@ -1,10 +1,10 @@
 package io.tenure.raft;
 
-import java.util.function.IntPredicate;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.tenure.raft.lease.LeaderLease;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * What a leader concludes from full disks, its own and those that followers tell of. It steps down before its own is full: a
@@ -21,13 +21,13 @@ final class FullDisks {
     private boolean ready;
     private long readySinceNanos;
 
-/** This leader's latest entry that uses the disk reserve, and when it was appended. */
-private Mark reserveEntry = new Mark(0, 0);
+    /** This leader's latest entry that uses the disk reserve, and when it was appended. */
+    private Mark reserveEntry = new Mark(0, 0);
 
-/** By full follower: the end of the writes that it was last asked to store in its reserve, and when. */
-private final Map<Integer, Mark> offers = new HashMap<>();
+    /** By full follower: the end of the writes that it was last asked to store in its reserve, and when. */
+    private final Map<Integer, Mark> offers = new HashMap<>();
 
-private record Mark(long index, long nanos) {}
+    private record Mark(long index, long nanos) {}
 
     FullDisks(NodeState node, Followers followers, LeaderLease lease) {
         this.node = node;
@@ -82,47 +82,57 @@ private record Mark(long index, long nanos) {}
     }
 
     /** The log now ends with a NO-OP or an administrative entry. */
-void onReserveEntry() {
-reserveEntry = new Mark(node.log.lastIndex(), node.now);
-offers.clear();
-}
+    void onReserveEntry() {
+        reserveEntry = new Mark(node.log.lastIndex(), node.now);
+        offers.clear();
+    }
 
-boolean isFull(int member) {
-return member == node.self() ? node.diskFull : followers.of(member).isDiskFull();
-}
+    boolean isFull(int member) {
+        return member == node.self() ? node.diskFull : followers.of(member).isDiskFull();
+    }
 
-/** Whether a member can be sent all that it lacks. A full one gets only entries that are still in memory. */
-boolean canCatchUp(int member) {
-Progress follower = followers.of(member);
-return follower == null || !follower.isDiskFull() || (follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow());
-}
+    /** Whether a member can be sent all that it lacks. A full one gets only entries that are still in memory. */
+    boolean canCatchUp(int member) {
+        Progress follower = followers.of(member);
+        return follower == null
+                || !follower.isDiskFull()
+                || (follower.sending() == null && follower.nextIndex() >= node.log.firstInWindow());
+    }
 
-/** The full voters that lack the latest reserve entry, if it cannot be committed without some of them. */
-List<Integer> awaitedVoters() {
-long index = reserveEntry.index();
-if (index <= node.commitIndex()) { return List.of(); }
-long fresh = node.now - node.timing().electionTimeoutMinNanos();
-IntPredicate stores = id -> id == node.self() ? !node.diskFull || node.durability.durableIndex() >= index
- : followers.of(id).matchIndex() >= index || hasRoomSince(followers.of(id), fresh);
-return node.configuration().isQuorum(stores) ? List.of()
- : node.configuration().idsOf(member -> member.votes() && isFull(member.id()) && !stores.test(member.id()));
-}
+    /** The full voters that lack the latest reserve entry, if it cannot be committed without some of them. */
+    List<Integer> awaitedVoters() {
+        long index = reserveEntry.index();
+        if (index <= node.commitIndex()) {
+            return List.of();
+        }
+        long fresh = node.now - node.timing().electionTimeoutMinNanos();
+        IntPredicate stores = id -> id == node.self()
+                ? !node.diskFull || node.durability.durableIndex() >= index
+                : followers.of(id).matchIndex() >= index || hasRoomSince(followers.of(id), fresh);
+        return node.configuration().isQuorum(stores)
+                ? List.of()
+                : node.configuration()
+                        .idsOf(member -> member.votes() && isFull(member.id()) && !stores.test(member.id()));
+    }
 
-/**
- * The writes to send to a full follower now, because a reserve entry waits behind them. The first batch waits for an election timeout, in
- * which voters with free space may respond. So does a batch after one that the follower has not stored.
- */
-List<Entry> takeWritesForReserve(Progress follower) {
-long count = Math.min(reserveEntry.index() - follower.nextIndex() + 1, Parameters.BATCH_ENTRIES_MAX);
-Mark last = offers.getOrDefault(follower.peer, reserveEntry);
-boolean isDue = follower.matchIndex() >= last.index() || node.now - last.nanos() >= node.timing().electionTimeoutMinNanos();
-if (count <= 0 || !isDue || !awaitedVoters().contains(follower.peer)) { return List.of(); }
-List<Entry> entries = node.log.entries(follower.nextIndex(), node.parameters.batchBytesMax(), (int) count);
-offers.put(follower.peer, new Mark(follower.nextIndex() + entries.size() - 1, node.now));
-return entries;
-}
+    /**
+     * The writes to send to a full follower now, because a reserve entry waits behind them. The first batch waits for an election timeout, in
+     * which voters with free space may respond. So does a batch after one that the follower has not stored.
+     */
+    List<Entry> takeWritesForReserve(Progress follower) {
+        long count = Math.min(reserveEntry.index() - follower.nextIndex() + 1, Parameters.BATCH_ENTRIES_MAX);
+        Mark last = offers.getOrDefault(follower.peer, reserveEntry);
+        boolean isDue = follower.matchIndex() >= last.index()
+                || node.now - last.nanos() >= node.timing().electionTimeoutMinNanos();
+        if (count <= 0 || !isDue || !awaitedVoters().contains(follower.peer)) {
+            return List.of();
+        }
+        List<Entry> entries = node.log.entries(follower.nextIndex(), node.parameters.batchBytesMax(), (int) count);
+        offers.put(follower.peer, new Mark(follower.nextIndex() + entries.size() - 1, node.now));
+        return entries;
+    }
 
-private boolean areReadySince(long sinceNanos) {
+    private boolean areReadySince(long sinceNanos) {
         return followers.areQuorum(
                 false, follower -> follower.matchIndex() == node.log.lastIndex() && hasRoomSince(follower, sinceNanos));
     }

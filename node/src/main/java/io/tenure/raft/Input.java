@@ -130,10 +130,12 @@ public sealed interface Input {
      * @param lookedNanos when that was seen, on the node's clock
      * @param spareBytes how much of the reserve may be used for writes that hold up a NO-OP or an administrative entry
      */
-record DiskSpace(boolean full, long lookedNanos, long spareBytes) implements Input {
-/** With nothing to spare. */
-public DiskSpace(boolean full, long lookedNanos) { this(full, lookedNanos, 0); }
-}
+    record DiskSpace(boolean full, long lookedNanos, long spareBytes) implements Input {
+        /** With nothing to spare. */
+        public DiskSpace(boolean full, long lookedNanos) {
+            this(full, lookedNanos, 0);
+        }
+    }
 
     /** What this node's disk has left; plenty until told otherwise. */
     record DiskLeft(DiskRoom room) implements Input {}

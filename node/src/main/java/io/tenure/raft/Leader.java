@@ -55,7 +55,7 @@ final class Leader implements RoleState {
         this.followers = new Followers(node);
         this.holders = new ReadHolders(node, followers);
         this.disks = new FullDisks(node, followers, lease);
-this.replication = new Replication(node, lease, holders, disks, this::vouches);
+        this.replication = new Replication(node, lease, holders, disks, this::vouches);
         this.reads = new LeaderReads(node);
         this.commitWatch = new CommitWatch(node, followers);
         this.notice = new CommitNotice(node.commitIndex());
@@ -129,7 +129,7 @@ this.replication = new Replication(node, lease, holders, disks, this::vouches);
     void reconfigure(Configuration next) {
         int[] oldSlots = next.slotsIn(node.configuration());
         node.appendConfiguration(next);
-disks.onReserveEntry();
+        disks.onReserveEntry();
         followers.follow(node.log.lastIndex());
         roundTrips.reconfigure(oldSlots);
         lease.reconfigure(next.quorum(), oldSlots, next.slotOf(node.self()));
@@ -188,9 +188,11 @@ disks.onReserveEntry();
         }
     }
 
-    FullDisks disks() { return disks; }
+    FullDisks disks() {
+        return disks;
+    }
 
-boolean takesOnlyDeletions() {
+    boolean takesOnlyDeletions() {
         return disks.areScarce();
     }
 
@@ -460,7 +462,7 @@ boolean takesOnlyDeletions() {
         askedSinceNanos = node.now;
         heartbeatDueNanos = node.now;
         node.appendNoOp();
-disks.onReserveEntry();
+        disks.onReserveEntry();
     }
 
     /**

@@ -72,11 +72,31 @@ public sealed interface Message extends PeerMessage {
      * @param timeMillis cluster time
      * @param usesDiskReserve whether a follower with a full disk should store the entries in its reserve
      */
-record AppendEntry(long term, EntryId prev, List<Entry> entries, long leaderCommit, long leaseMillis, long leaseEpoch, long seq, Echo echo, long timeMillis, boolean usesDiskReserve) implements Message {
-/** For a follower that has free space. */
-public AppendEntry(long term, EntryId prev, List<Entry> entries, long leaderCommit, long leaseMillis, long leaseEpoch, long seq, Echo echo, long timeMillis) {
-this(term, prev, entries, leaderCommit, leaseMillis, leaseEpoch, seq, echo, timeMillis, false);
-}
+    record AppendEntry(
+            long term,
+            EntryId prev,
+            List<Entry> entries,
+            long leaderCommit,
+            long leaseMillis,
+            long leaseEpoch,
+            long seq,
+            Echo echo,
+            long timeMillis,
+            boolean usesDiskReserve)
+            implements Message {
+        /** For a follower that has free space. */
+        public AppendEntry(
+                long term,
+                EntryId prev,
+                List<Entry> entries,
+                long leaderCommit,
+                long leaseMillis,
+                long leaseEpoch,
+                long seq,
+                Echo echo,
+                long timeMillis) {
+            this(term, prev, entries, leaderCommit, leaseMillis, leaseEpoch, seq, echo, timeMillis, false);
+        }
 
         /** Before cluster time has begun. */
         public AppendEntry(

@@ -87,9 +87,8 @@ final class NodeState {
     /** Whether no writes are taken, as the disk has no room for more. */
     boolean diskFull;
 
-/** See {@link Input.DiskSpace#spareBytes}. */
-long diskSpareBytes;
-
+    /** See {@link Input.DiskSpace#spareBytes}. */
+    long diskSpareBytes;
 
     DiskRoom diskRoom = DiskRoom.PLENTY;
 

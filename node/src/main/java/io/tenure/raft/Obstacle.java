@@ -24,8 +24,8 @@ public record Obstacle(Kind kind, List<Integer> nodes) {
         LEARNER_BEHIND,
         /** Without these voters, which do not respond or lag far behind, the configuration has no quorum. */
         NO_QUORUM,
-/** The change, or writes after it, would need some of these voters, whose disk or memory is full. */
-VOTERS_FULL
+        /** The change, or writes after it, would need some of these voters, whose disk or memory is full. */
+        VOTERS_FULL
     }
 
     static Obstacle of(Kind kind, Integer... nodes) {

@@ -90,7 +90,7 @@ public final class Raft {
         } else if (input instanceof Input.SnapshotWritten written) {
             onCompacted(written.base());
         } else if (input instanceof Input.DiskSpace space) {
-node.diskSpareBytes = space.spareBytes();
+            node.diskSpareBytes = space.spareBytes();
             node.onDiskSpace(space.full(), space.lookedNanos());
             if (!space.full() && role instanceof Follower follower) {
                 follower.hastenElection();
@@ -207,12 +207,16 @@ node.diskSpareBytes = space.spareBytes();
     }
 
     /** Whether this leader knows that a member's disk or memory is full. */
-public boolean isFull(int member) { return leading().disks().isFull(member); }
+    public boolean isFull(int member) {
+        return leading().disks().isFull(member);
+    }
 
-/** The full voters that this leader's NO-OP or latest administrative entry waits for. */
-public List<Integer> awaitedFullVoters() { return leading().disks().awaitedVoters(); }
+    /** The full voters that this leader's NO-OP or latest administrative entry waits for. */
+    public List<Integer> awaitedFullVoters() {
+        return leading().disks().awaitedVoters();
+    }
 
-/** A member of {@link #configuration}, as this leader sees it. */
+    /** A member of {@link #configuration}, as this leader sees it. */
     public MemberHealth healthOf(int member) {
         return leading().healthOf(member);
     }
@@ -697,7 +701,7 @@ public List<Integer> awaitedFullVoters() { return leading().disks().awaitedVoter
     private void onAdminister(Entry entry) {
         if (role instanceof Leader leader && leader.hasCommittedOwnEntry() && !handover.isUnderWay()) {
             node.append(entry);
-leader.disks().onReserveEntry();
+            leader.disks().onReserveEntry();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.raft;
 
 import java.util.function.IntPredicate;
+
 /** The rules by which a leader changes the configuration (docs/internals/membership.md, rules 2 and 4). */
 final class Reconfiguration {
     private final NodeState node;
@@ -29,22 +30,26 @@ final class Reconfiguration {
                 return Obstacle.of(kind, learner);
             }
         }
-        return next.isQuorum(member -> counts(member, next)) ? obstacleOfFullVoters(next)
+        return next.isQuorum(member -> counts(member, next))
+                ? obstacleOfFullVoters(next)
                 : new Obstacle(
                         Obstacle.Kind.NO_QUORUM, next.idsOf(member -> member.votes() && !counts(member.id(), next)));
     }
 
     /** A change must not stop writes. If full disks have stopped them already, it only has to commit, so that larger machines can take over. */
-private Obstacle obstacleOfFullVoters(Configuration next) {
-FullDisks disks = leader.disks();
-IntPredicate hasRoom = member -> !disks.isFull(member);
-boolean acceptsWrites = node.configuration().isQuorum(hasRoom.and(member -> counts(member, node.configuration())));
-IntPredicate stores = acceptsWrites ? hasRoom : disks::canCatchUp;
-return next.isQuorum(stores.and(member -> counts(member, next))) ? null
- : new Obstacle(Obstacle.Kind.VOTERS_FULL, next.idsOf(member -> member.votes() && !stores.test(member.id())));
-}
+    private Obstacle obstacleOfFullVoters(Configuration next) {
+        FullDisks disks = leader.disks();
+        IntPredicate hasRoom = member -> !disks.isFull(member);
+        boolean acceptsWrites =
+                node.configuration().isQuorum(hasRoom.and(member -> counts(member, node.configuration())));
+        IntPredicate stores = acceptsWrites ? hasRoom : disks::canCatchUp;
+        return next.isQuorum(stores.and(member -> counts(member, next)))
+                ? null
+                : new Obstacle(
+                        Obstacle.Kind.VOTERS_FULL, next.idsOf(member -> member.votes() && !stores.test(member.id())));
+    }
 
-/** Otherwise two leaders could append different changes whose quorums share no node. */
+    /** Otherwise two leaders could append different changes whose quorums share no node. */
     private Obstacle obstacleToAnyChange() {
         if (!leader.hasCommittedOwnEntry()) {
             return Obstacle.of(Obstacle.Kind.NEW_LEADER);

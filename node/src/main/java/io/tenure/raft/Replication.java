@@ -10,7 +10,7 @@ final class Replication {
     private final Parameters parameters;
     private final LeaderLease lease;
     private final ReadHolders holders;
-private final FullDisks disks;
+    private final FullDisks disks;
     private final BooleanSupplier vouches;
     private boolean asksForPromises;
 
@@ -22,7 +22,7 @@ private final FullDisks disks;
 
     /** Makes it; {@code vouches} tells whether all that clients were told so far is at or below the commit index. */
     Replication(NodeState node, LeaderLease lease, ReadHolders holders, FullDisks disks, BooleanSupplier vouches) {
-this.disks = disks;
+        this.disks = disks;
         this.holders = holders;
         this.vouches = vouches;
         this.node = node;
@@ -102,14 +102,16 @@ this.disks = disks;
     private boolean replicateToFullDisk(Progress follower) {
         long first = follower.nextIndex();
         boolean inWindow = first >= node.log.firstInWindow() && first <= node.log.lastIndex();
-        if (!inWindow || !follower.maySend() ) {
+        if (!inWindow || !follower.maySend()) {
             return false;
         }
         Entry next = node.log.entry(first);
-List<Entry> entries = next.usesDiskReserve() ? List.of(next) : disks.takeWritesForReserve(follower);
-if (entries.isEmpty()) { return false; }
-send(follower, entries);
-return true;
+        List<Entry> entries = next.usesDiskReserve() ? List.of(next) : disks.takeWritesForReserve(follower);
+        if (entries.isEmpty()) {
+            return false;
+        }
+        send(follower, entries);
+        return true;
     }
 
     private void sendSnapshot(Progress follower) {
@@ -145,7 +147,8 @@ return true;
                         lease.epoch(),
                         lease.seqFor(node.now, leaseMillis),
                         echoFor(follower, prevIndex + entries.size()),
-                        node.time.reading().millis(), follower.isDiskFull() && !entries.isEmpty()));
+                        node.time.reading().millis(),
+                        follower.isDiskFull() && !entries.isEmpty()));
     }
 
     /** Null unless this leader holds its lease. A follower that takes a message with a grant has all that is committed. */

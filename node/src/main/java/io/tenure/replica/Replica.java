@@ -158,7 +158,8 @@ public final class Replica {
                 new UserLines(store(), access::users, published, raft.log().lastIndex());
         return new AdminRequests(
                 raft,
-                new MemberRequests(raft, upgrade, settings, published.placement, dependencies.random()),
+                new MemberRequests(
+                        raft, upgrade, settings, published.placement, dependencies.random(), known::statedAddress),
                 new UserRequests(
                         raft,
                         lines,

@@ -394,7 +394,8 @@ final class RaftAgentTest {
         RaftAgent.Members members = new RaftAgent.Members(
                 new AdminRequests(
                         raft,
-                        new MemberRequests(raft, upgrade, settings, published.placement, new SplittableRandom(1)),
+                        new MemberRequests(
+                                raft, upgrade, settings, published.placement, new SplittableRandom(1), id -> ""),
                         new UserRequests(raft, userLines(published), upgrade, clock::get, true),
                         new ConsistencyCheck(
                                 settings,

@@ -231,89 +231,100 @@ final class MemberTrapScripts {
     }
 
     /** Node 1 has a full disk, so writes need node 2. Its removal waits for free space, whether node 1 has fallen behind or not. */
-static void removalNeedsAFullDisk(World world) {
-ScriptedCluster cluster = new ScriptedCluster(world, 1);
-cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);
-cluster.pass(1500);
-SimChange removal = cluster.begin(SimChange.of(List.of(), List.of(2)).setAllowFewVoters(true));
-long before = cluster.node(0).raft.configuration().position().index();
-for (int write = 1; write <= 2; write++) {
-cluster.never("the removal has begun", () -> cluster.node(0).raft.configuration().position().index() > before, 300);
-cluster.write(write);
-}
-requireWaitsFor(removal, "the disk or memory of node 1 is full");
-cluster.node(1).disk.makeRoom();
-cluster.complete(removal);
-}
+    static void removalNeedsAFullDisk(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 1);
+        cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);
+        cluster.pass(1500);
+        SimChange removal = cluster.begin(SimChange.of(List.of(), List.of(2)).setAllowFewVoters(true));
+        long before = cluster.node(0).raft.configuration().position().index();
+        for (int write = 1; write <= 2; write++) {
+            cluster.never(
+                    "the removal has begun",
+                    () -> cluster.node(0).raft.configuration().position().index() > before,
+                    300);
+            cluster.write(write);
+        }
+        requireWaitsFor(removal, "the disk or memory of node 1 is full");
+        cluster.node(1).disk.makeRoom();
+        cluster.complete(removal);
+    }
 
-/** Node 2 would get no entries after the format upgrade, so that upgrade waits while node 1 has a full disk. */
-static void upgradeNeedsAFullDisk(World world) {
-ScriptedCluster cluster = new ScriptedCluster(world, 0);
-cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);
-cluster.pass(1500);
-SimJoin join = cluster.joinOf(3);
-SimChange change = cluster.begin(join.request(false).addRemove(2));
-cluster.never("the node has joined", change::isDone, 300);
-requireWaitsFor(change, "the disk or memory of node 1 is full");
-cluster.write(2);
-cluster.node(1).disk.makeRoom();
-cluster.complete(change);
-join.complete(change.reply(), () -> {});
-cluster.complete(cluster.begin(List.of(3), List.of(2)));
-world.retire(2);
-}
+    /** Node 2 would get no entries after the format upgrade, so that upgrade waits while node 1 has a full disk. */
+    static void upgradeNeedsAFullDisk(World world) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        cluster.node(1).disk.fill(Scenario.DISK_RESERVE_BYTES / 2);
+        cluster.pass(1500);
+        SimJoin join = cluster.joinOf(3);
+        SimChange change = cluster.begin(join.request(false).addRemove(2));
+        cluster.never("the node has joined", change::isDone, 300);
+        requireWaitsFor(change, "the disk or memory of node 1 is full");
+        cluster.write(2);
+        cluster.node(1).disk.makeRoom();
+        cluster.complete(change);
+        join.complete(change.reply(), () -> {});
+        cluster.complete(cluster.begin(List.of(3), List.of(2)));
+        world.retire(2);
+    }
 
-/** The followers have dropped writes that the leader has appended. A larger machine can still replace one. */
-static void joinBehindDroppedWrites(World world) {
-ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
-cluster.join(3, List.of());
-cluster.change(List.of(3), List.of(2));
-}
+    /** The followers have dropped writes that the leader has appended. A larger machine can still replace one. */
+    static void joinBehindDroppedWrites(World world) {
+        ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
+        cluster.join(3, List.of());
+        cluster.change(List.of(3), List.of(2));
+    }
 
-/** The same, but the first entry that waits behind those writes is the NO-OP of a new term. */
-static void electionBehindDroppedWrites(World world) {
-ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
-cluster.restart(0);
-long noOp = cluster.node(0).log.lastIndex() + 1;
-ScriptedCluster.check(world.runUntil(() -> cluster.node(0).raft.commitIndex() >= noOp, 3_000_000_000L), "the NO-OP is not committed");
-cluster.join(3, List.of());
-}
+    /** The same, but the first entry that waits behind those writes is the NO-OP of a new term. */
+    static void electionBehindDroppedWrites(World world) {
+        ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES - 1);
+        cluster.restart(0);
+        long noOp = cluster.node(0).log.lastIndex() + 1;
+        ScriptedCluster.check(
+                world.runUntil(() -> cluster.node(0).raft.commitIndex() >= noOp, 3_000_000_000L),
+                "the NO-OP is not committed");
+        cluster.join(3, List.of());
+    }
 
-/** The followers keep the rest of their reserve for votes, and the command names their disks. */
-static void joinWithoutAReserve(World world) {
-ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES / 4);
-long stored = cluster.node(1).log.lastIndex();
-SimJoin join = cluster.joinOf(3);
-SimChange change = cluster.begin(join.request(false));
-cluster.never("a write has used the last of the reserve", () -> cluster.node(1).log.lastIndex() > stored, 1000);
-requireWaitsFor(change, "the disk or memory of nodes 1, 2 is full");
-cluster.node(1).disk.makeRoom();
-cluster.complete(change);
-join.complete(change.reply(), () -> {});
-cluster.await("node 3 runs", cluster.node(3)::isAlive);
-}
+    /** The followers keep the rest of their reserve for votes, and the command names their disks. */
+    static void joinWithoutAReserve(World world) {
+        ScriptedCluster cluster = fillDisksUnderWrites(world, Scenario.DISK_RESERVE_BYTES / 4);
+        long stored = cluster.node(1).log.lastIndex();
+        SimJoin join = cluster.joinOf(3);
+        SimChange change = cluster.begin(join.request(false));
+        cluster.never(
+                "a write has used the last of the reserve",
+                () -> cluster.node(1).log.lastIndex() > stored,
+                1000);
+        requireWaitsFor(change, "the disk or memory of nodes 1, 2 is full");
+        cluster.node(1).disk.makeRoom();
+        cluster.complete(change);
+        join.complete(change.reply(), () -> {});
+        cluster.await("node 3 runs", cluster.node(3)::isAlive);
+    }
 
-private static ScriptedCluster fillDisksUnderWrites(World world, long leftBytes) {
-ScriptedCluster cluster = new ScriptedCluster(world, 0);
-long last = cluster.node(0).log.lastIndex();
-List.of(1, 2).forEach(id -> cluster.node(id).disk.fill(leftBytes));
-// The followers see that their disks are full when they store the first write.
-world.post().limitEntries((from, to) -> last + 1);
-for (int write = 0; write < 4; write++) { world.clients().get(0).write(0, 700); }
-cluster.await("the leader has stored the writes", () -> Script.stores(world, 0, last + 4));
-cluster.node(0).disk.fill(Scenario.DISK_RESERVE_BYTES - 1);
-cluster.pass(1500);
-world.post().limitEntries((from, to) -> Long.MAX_VALUE);
-cluster.never("a full disk has accepted a write", () -> cluster.node(0).raft.commitIndex() > last + 1, 500);
-return cluster;
-}
+    private static ScriptedCluster fillDisksUnderWrites(World world, long leftBytes) {
+        ScriptedCluster cluster = new ScriptedCluster(world, 0);
+        long last = cluster.node(0).log.lastIndex();
+        List.of(1, 2).forEach(id -> cluster.node(id).disk.fill(leftBytes));
+        // The followers see that their disks are full when they store the first write.
+        world.post().limitEntries((from, to) -> last + 1);
+        for (int write = 0; write < 4; write++) {
+            world.clients().get(0).write(0, 700);
+        }
+        cluster.await("the leader has stored the writes", () -> Script.stores(world, 0, last + 4));
+        cluster.node(0).disk.fill(Scenario.DISK_RESERVE_BYTES - 1);
+        cluster.pass(1500);
+        world.post().limitEntries((from, to) -> Long.MAX_VALUE);
+        cluster.never(
+                "a full disk has accepted a write", () -> cluster.node(0).raft.commitIndex() > last + 1, 500);
+        return cluster;
+    }
 
-private static void requireWaitsFor(SimChange change, String text) {
-String waitingFor = change.reply().getWaitingFor();
-ScriptedCluster.check(waitingFor.contains(text), "the command says: " + waitingFor);
-}
+    private static void requireWaitsFor(SimChange change, String text) {
+        String waitingFor = change.reply().getWaitingFor();
+        ScriptedCluster.check(waitingFor.contains(text), "the command says: " + waitingFor);
+    }
 
-/** Node 2 dies without ever allowing a newer format. It can be replaced, but nothing else can change before. */
+    /** Node 2 dies without ever allowing a newer format. It can be replaced, but nothing else can change before. */
     static void memberDiesBeforeTheUpgrade(World world) {
         ScriptedCluster cluster = new ScriptedCluster(world, 0);
         world.retire(2);

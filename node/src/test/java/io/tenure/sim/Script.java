@@ -460,16 +460,27 @@ enum Script {
     JOIN_WITH_FULL_DISKS(
             () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: " + Scenario.DISK_RESERVE_BYTES),
             MemberTrapScripts::joinWithFullDisks),
-/** A change does not make writes depend on a full disk. */
-REMOVAL_NEEDS_A_FULL_DISK(() -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"), MemberTrapScripts::removalNeedsAFullDisk),
-/** Nor does a format upgrade that leaves a member behind. */
-UPGRADE_NEEDS_A_FULL_DISK(() -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB").withOldRelease(2), MemberTrapScripts::upgradeNeedsAFullDisk),
-/** Writes ahead of a change use the disk reserve. */
-JOIN_BEHIND_DROPPED_WRITES(() -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"), MemberTrapScripts::joinBehindDroppedWrites),
-/** So do writes ahead of a new leader's NO-OP. */
-ELECTION_BEHIND_DROPPED_WRITES(() -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"), MemberTrapScripts::electionBehindDroppedWrites),
-/** They leave a part of the reserve free. */
-JOIN_WITHOUT_A_RESERVE(() -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"), MemberTrapScripts::joinWithoutAReserve),
+    /** A change does not make writes depend on a full disk. */
+    REMOVAL_NEEDS_A_FULL_DISK(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
+            MemberTrapScripts::removalNeedsAFullDisk),
+    /** Nor does a format upgrade that leaves a member behind. */
+    UPGRADE_NEEDS_A_FULL_DISK(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB")
+                    .withOldRelease(2),
+            MemberTrapScripts::upgradeNeedsAFullDisk),
+    /** Writes ahead of a change use the disk reserve. */
+    JOIN_BEHIND_DROPPED_WRITES(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
+            MemberTrapScripts::joinBehindDroppedWrites),
+    /** So do writes ahead of a new leader's NO-OP. */
+    ELECTION_BEHIND_DROPPED_WRITES(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
+            MemberTrapScripts::electionBehindDroppedWrites),
+    /** They leave a part of the reserve free. */
+    JOIN_WITHOUT_A_RESERVE(
+            () -> Scenario.calm(3, 1, 300, Scenario.SMALL + ", diskReserveBytes: 64KiB, batchBytesMax: 1KiB"),
+            MemberTrapScripts::joinWithoutAReserve),
 
     /** The upgrade to format 3 does not wait for a member that is replaced. */
     MEMBER_DIES_BEFORE_THE_UPGRADE(

@@ -90,7 +90,8 @@ final class SimPost {
                 append.leaseEpoch(),
                 append.seq(),
                 echo,
-                append.timeMillis(), append.usesDiskReserve());
+                append.timeMillis(),
+                append.usesDiskReserve());
     }
 
     /** A node sends an old release nothing of a newer format. */

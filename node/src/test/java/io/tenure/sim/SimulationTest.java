@@ -55,6 +55,19 @@ class SimulationTest {
         check(LongStream.concat(LongStream.range(FIRST_SEEDS, SEEDS), LongStream.of(REGRESSIONS)));
     }
 
+    @Test
+    @Tag("full")
+    void oldCopiesAndClonesDoNoHarm() {
+        Copies.Tally tally = new Copies.Tally(0, 0, 0);
+        for (long seed = 0; seed < FIRST_SEEDS; seed++) {
+            Simulation.Result result = Simulation.runWithCopies(seed, 5, new Story(0, false));
+            assertThat(result.failure()).as("seed %d", seed).isEmpty();
+            tally = tally.plus(result.report().copies());
+        }
+        assertThat(tally.oldCopies()).isPositive();
+        assertThat(tally.duplicates()).isPositive();
+    }
+
     private static void check(LongStream seeds) {
         LongSummaryStatistics early =
                 seeds.parallel().map(SimulationTest::earlyLeaseReads).summaryStatistics();

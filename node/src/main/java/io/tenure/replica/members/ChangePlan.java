@@ -7,10 +7,12 @@ import io.tenure.raft.Configuration;
 import io.tenure.raft.Member;
 import io.tenure.storage.entry.ConfigurationText;
 import io.tenure.storage.entry.Format;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Works out which configuration a client's request asks for. It is pure, and knows nothing of the health of members. */
@@ -29,9 +31,11 @@ final class ChangePlan {
 
     private final Configuration current;
     private final MembersRequest request;
+    private final BiPredicate<Member, String> hasLeft;
     private final SortedMap<Integer, Member> members = new TreeMap<>();
 
-    private ChangePlan(Configuration current, MembersRequest request) {
+    private ChangePlan(Configuration current, MembersRequest request, BiPredicate<Member, String> hasLeft) {
+        this.hasLeft = hasLeft;
         this.current = current;
         this.request = request;
         current.members().forEach(member -> members.put(member.id(), member));
@@ -42,9 +46,15 @@ final class ChangePlan {
         return request.hasJoin() || request.hasUpdate() || request.getAddCount() + request.getRemoveCount() > 0;
     }
 
-    /** The configuration to append after {@code current}, which is not joint; empty if the change is complete. */
-    static Optional<Configuration> next(Configuration current, MembersRequest request) throws RefusedException {
-        return new ChangePlan(current, request).plan();
+    /**
+     * The configuration to append after {@code current}, which is not joint; empty if the change is complete.
+     *
+     * @param hasLeft whether a member no longer uses one of its addresses, so that an update may give it to another member
+     */
+    static Optional<Configuration> next(
+            Configuration current, MembersRequest request, BiPredicate<Member, String> hasLeft)
+            throws RefusedException {
+        return new ChangePlan(current, request, hasLeft).plan();
     }
 
     /** The configuration in which these members hold read leases, and no others. */
@@ -146,7 +156,9 @@ final class ChangePlan {
                 old.incarnation(),
                 update.hasReadLease() ? update.getReadLease() : old.holdsReadLease());
         if (update.hasPeerAddress() || update.hasClientAddress()) {
-            requireOwnAddresses(updated, "; first update or remove node ");
+            requireOwnAddresses(
+                    updated,
+                    "; if the nodes exchange addresses, restart them with the new ones first. Otherwise, first give an unused address to node ");
         }
         members.put(old.id(), updated);
     }
@@ -171,6 +183,7 @@ final class ChangePlan {
                             + ". Name the old member first and the learner second, or use \"kv members remove\"");
             members.computeIfPresent(id, (key, member) -> member.votes() ? member.as(Member.Role.OUTGOING) : null);
         }
+        passOnReadLeases();
         long voters = members.values().stream().filter(Member::isInNewHalf).count();
         require(voters > 0, "the last voter cannot be removed; add another first");
         require(
@@ -179,7 +192,19 @@ final class ChangePlan {
                         + ", and the cluster then stops if any voter fails. To do it anyway, confirm with --yes");
     }
 
-    /** A node may share its addresses only with a member that it replaces. {@code advice} is followed by that member's ID. */
+    /** Each holder that is replaced passes its read lease to a new voter, in its own region if there is one. */
+    private void passOnReadLeases() {
+        for (int id : current.idsOf(
+                member -> member.holdsReadLease() && request.getRemoveList().contains(member.id()))) {
+            String region = current.member(id).region();
+            members.values().stream()
+                    .filter(member -> member.role() == Member.Role.INCOMING && !member.holdsReadLease())
+                    .max(Comparator.comparing(member -> member.region().equals(region)))
+                    .ifPresent(heir -> members.put(heir.id(), heir.withReadLease(true)));
+        }
+    }
+
+    /** A node may share its addresses only with a member that it replaces, or that has moved. {@code advice} is followed by that member's ID. */
     private void requireOwnAddresses(Member member, String advice) throws RefusedException {
         require(
                 !member.peerAddress().equals(member.clientAddress()),
@@ -190,7 +215,7 @@ final class ChangePlan {
             for (String address : List.of(member.peerAddress(), member.clientAddress())) {
                 boolean isShared = address.equals(other.peerAddress()) || address.equals(other.clientAddress());
                 require(
-                        !(stays && isShared),
+                        !(stays && isShared) || (request.hasUpdate() && hasLeft.test(other, address)),
                         "node " + other.id() + " already has the address " + address + advice + other.id());
             }
         }

@@ -1,6 +1,5 @@
 package io.tenure.replica.members;
 
-import java.util.function.IntPredicate;
 import io.tenure.cluster.MemberFormats;
 import io.tenure.kv.store.SessionTable;
 import io.tenure.kv.store.StateMachine;
@@ -13,6 +12,7 @@ import io.tenure.storage.entry.Format;
 import io.tenure.storage.entry.LineEncoder;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,11 +65,13 @@ public final class FormatUpgrade {
     public Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);
-List<Integer> full = current.idsOf(member -> member.votes() && raft.isFull(member.id()));
-if (!full.isEmpty() && current.isQuorum(storesWrites) && !current.isQuorum(storesWrites.and(this::allowsUpgrade))) {
-return new Obstacle(Obstacle.Kind.VOTERS_FULL, full);
-}
-return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
+        List<Integer> full = current.idsOf(member -> member.votes() && raft.isFull(member.id()));
+        if (!full.isEmpty()
+                && current.isQuorum(storesWrites)
+                && !current.isQuorum(storesWrites.and(this::allowsUpgrade))) {
+            return new Obstacle(Obstacle.Kind.VOTERS_FULL, full);
+        }
+        return current.isQuorum(id -> allowsUpgrade(id) && !isSilent(id))
                 ? null
                 : new Obstacle(Obstacle.Kind.NO_QUORUM, current.idsOf(member -> isSilent(member.id())));
     }

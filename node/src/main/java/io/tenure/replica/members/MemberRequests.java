@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,13 +43,22 @@ public final class MemberRequests {
     private final RandomGenerator random;
 
     private final boolean strictLease;
+    private final List<Settings.Member> listed;
+    private final IntFunction<String> statedAddress;
 
     /** The members to which the settings give a read lease; empty once that needs no more attention. */
     private List<Integer> holdersInSettings;
 
-    /** {@code random} draws the cluster UID. */
+    /** {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string. */
     public MemberRequests(
-            Raft raft, FormatUpgrade upgrade, Settings settings, PlacementState placement, RandomGenerator random) {
+            Raft raft,
+            FormatUpgrade upgrade,
+            Settings settings,
+            PlacementState placement,
+            RandomGenerator random,
+            IntFunction<String> statedAddress) {
+        this.statedAddress = statedAddress;
+        listed = settings.members();
         this.placement = placement;
         strictLease = settings.strictLease();
         holdersInSettings = settings.members().stream()
@@ -63,7 +73,8 @@ public final class MemberRequests {
     /** Returns the leader's response; {@code step} passes an input to the core. */
     public Response serve(long ticket, MembersRequest request, Consumer<Input> step) {
         try {
-            Optional<String> waitingFor = ChangePlan.isChange(request) ? proceed(request, step).map(this::withFullVoters) : Optional.empty();
+            Optional<String> waitingFor =
+                    ChangePlan.isChange(request) ? proceed(request, step).map(this::withFullVoters) : Optional.empty();
             return new Response.Administered(
                     ticket,
                     raft.currentTerm(),
@@ -122,7 +133,7 @@ public final class MemberRequests {
         if (current.isJoint() || current.position().index() > raft.commitIndex()) {
             return Optional.of(describeCommit(request, current));
         }
-        Configuration next = ChangePlan.next(current, request).orElse(null);
+        Configuration next = ChangePlan.next(current, request, this::hasLeft).orElse(null);
         if (next == null) {
             return Optional.empty();
         }
@@ -156,12 +167,24 @@ public final class MemberRequests {
         }
     }
 
-    private String withFullVoters(String waitingFor) {
-List<Integer> full = raft.awaitedFullVoters();
-return full.isEmpty() ? waitingFor : waitingFor + ": " + describe(new Obstacle(Obstacle.Kind.VOTERS_FULL, full));
-}
+    /** Whether a member's own handshake, or the settings of this node, place it elsewhere than at this address from the log. */
+    private boolean hasLeft(Member member, String address) {
+        String stated = statedAddress.apply(member.id());
+        return (!stated.isEmpty() && !stated.equals(member.peerAddress()))
+                || listed.stream()
+                        .filter(each -> each.id() == member.id())
+                        .map(Settings.Member::asVoter)
+                        .anyMatch(each -> !address.equals(each.peerAddress()) && !address.equals(each.clientAddress()));
+    }
 
-private static String describeCommit(MembersRequest request, Configuration configuration) {
+    private String withFullVoters(String waitingFor) {
+        List<Integer> full = raft.awaitedFullVoters();
+        return full.isEmpty()
+                ? waitingFor
+                : waitingFor + ": " + describe(new Obstacle(Obstacle.Kind.VOTERS_FULL, full));
+    }
+
+    private static String describeCommit(MembersRequest request, Configuration configuration) {
         if (request.hasUpdate() && !configuration.isJoint()) {
             return "the update is being committed";
         }
@@ -181,7 +204,8 @@ private static String describeCommit(MembersRequest request, Configuration confi
             case LEARNER_BEHIND -> who + " is catching up";
             case NO_QUORUM ->
                 "there would be no majority without " + who + ", which the leader finds down or far behind";
-case VOTERS_FULL -> "the disk or memory of " + who + " is full, and there is no majority otherwise; free some space there";
+            case VOTERS_FULL ->
+                "the disk or memory of " + who + " is full, and there is no majority otherwise; free some space there";
         };
     }
 

@@ -199,7 +199,22 @@ public final class Joiner {
                 settings.clusterId(),
                 settings.nodeId(),
                 becomesVoter() ? "" : ". To make it a voter, run \"kv members add " + settings.nodeId() + '"');
+        warnOfOtherPlacement(joined, settings);
         return settings;
+    }
+
+    /** The region and the priority belong to a machine, so they are not inherited. Leaving them out by mistake can move the leader. */
+    private void warnOfOtherPlacement(MembersReply joined, Settings settings) {
+        io.tenure.raft.Member self = settings.self().asVoter();
+        joined.getMembersList().stream()
+                .filter(old -> replaced(joined, settings).contains(old.getNodeId()))
+                .filter(old -> !old.getRegion().equals(self.region()) || old.getPriority() != self.priority())
+                .forEach(old -> LOGGER.warn(
+                        "node {}, which this node replaces, has another region or priority. To keep those, run \"kv members update {} --region '{}' --priority {}\"",
+                        old.getNodeId(),
+                        self.id(),
+                        old.getRegion(),
+                        old.getPriority()));
     }
 
     /** Only an older member with this address counts. A later one is the replacement of this node. */

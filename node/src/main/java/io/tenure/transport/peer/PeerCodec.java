@@ -239,7 +239,8 @@ public final class PeerCodec {
                 .setLeaseMillis(append.leaseMillis())
                 .setLeaseEpoch(append.leaseEpoch())
                 .setSeq(append.seq())
-                .setTimeMillis(append.timeMillis()).setUsesDiskReserve(append.usesDiskReserve());
+                .setTimeMillis(append.timeMillis())
+                .setUsesDiskReserve(append.usesDiskReserve());
         if (append.echo() != null) {
             encoded.setEchoStamp(append.echo().stamp())
                     .setEchoCommit(append.echo().commitIndex())
@@ -284,7 +285,8 @@ public final class PeerCodec {
                 append.getLeaseEpoch(),
                 append.getSeq(),
                 ReadIndexCodec.echoIn(append),
-                FieldChecks.timeMillis(what, append.getTimeMillis()), append.getUsesDiskReserve());
+                FieldChecks.timeMillis(what, append.getTimeMillis()),
+                append.getUsesDiskReserve());
     }
 
     private AppendEntryReply encode(Message.AppendEntryReply reply) {

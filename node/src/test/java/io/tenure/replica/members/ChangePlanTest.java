@@ -38,7 +38,7 @@ final class ChangePlanTest {
     private static Optional<Configuration> plan(String request) throws Exception {
         MembersRequest.Builder parsed = MembersRequest.newBuilder();
         TextFormat.merge(request.replace("JOIN", JOIN), parsed);
-        return ChangePlan.next(CURRENT, parsed.build());
+        return ChangePlan.next(CURRENT, parsed.build(), (member, address) -> false);
     }
 
     @ParameterizedTest
@@ -66,6 +66,20 @@ final class ChangePlanTest {
             })
     void aRepeatedRequestIsComplete(String request) throws Exception {
         assertThat(plan(request)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aReplacementInheritsTheReadLease(int replaced) throws Exception {
+        Configuration withHolder = ChangePlan.withHolders(CURRENT, List.of(0));
+        MembersRequest request =
+                MembersRequest.newBuilder().addAdd(4).addRemove(replaced).build();
+
+        Configuration next = ChangePlan.next(withHolder, request, (member, address) -> false)
+                .orElseThrow()
+                .leaveJoint();
+
+        assertThat(next.idsOf(Member::holdsReadLease)).containsExactly(replaced == 0 ? 4 : 0);
     }
 
     @Test

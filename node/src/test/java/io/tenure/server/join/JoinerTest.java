@@ -3,6 +3,7 @@ package io.tenure.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.cli.KvRun;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.TenureClient;
 import io.tenure.client.members.Member;
@@ -23,6 +24,7 @@ import io.tenure.storage.disk.FileDisk;
 import io.tenure.storage.disk.ForwardingDisk;
 import io.tenure.storage.format.MetadataFiles;
 import io.tenure.transport.FreePorts;
+import io.tenure.transport.LoggedLines;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -224,6 +226,20 @@ final class JoinerTest {
                 .isEqualTo(1);
         assertThat(client.members()).hasSize(2);
         assertThat(dataDir(1).resolve("joining.txt")).doesNotExist();
+    }
+
+    @Test
+    void aReplacementWarnsThatItLacksThePriorityOfTheOldMember() throws Exception {
+        found();
+        assertThat(KvRun.of(client, "members", "update", "0", "--priority", "7").exitCode())
+                .isZero();
+
+        try (LoggedLines log = new LoggedLines()) {
+            new Joiner(new FileDisk(), settings(1, "test"), new Joiner.Options(clients(1), List.of(0), false))
+                    .register();
+
+            assertThat(log.lines()).anyMatch(line -> line.contains("kv members update 1 --region '' --priority 7"));
+        }
     }
 
     @Test
