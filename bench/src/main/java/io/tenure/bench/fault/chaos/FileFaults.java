@@ -126,7 +126,7 @@ final class FileFaults {
         long target = Await.await(Arena.PATIENCE, () -> committed(leader), cluster::describe);
         return Await.await(
                 Arena.PATIENCE,
-                () -> output.says("refused by the other side: node " + id + " has lost")
+                () -> output.says("node " + id + " has lost entries that it had acknowledged")
                         ? Boolean.FALSE
                         : hasCommitted(id, target) ? Boolean.TRUE : null,
                 () -> "node " + id + " at index " + target + ", or refused. " + cluster.describe());
