@@ -42,7 +42,6 @@ final class Shell {
     /** The largest value that nodes can be set to accept, in hex digits, and the rest of its command. */
     static final int LINE_BYTES_MAX = 2 * Limits.clientFrameBytesMax(Limits.VALUE_BYTES_MAX_HIGHEST);
 
-    private static final String COMMENT = "#";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final Kv kv;
@@ -128,6 +127,7 @@ final class Shell {
     /** Lines from a file or another program. */
     void runScript(InputStream in) throws IOException {
         InputStream buffered = new BufferedInputStream(in);
+        refuseUtf16(buffered);
         int number = 0;
         boolean goesOn = true;
         while (goesOn) {
@@ -143,6 +143,17 @@ final class Shell {
             } catch (IllegalArgumentException e) {
                 refuse(e.getMessage());
             }
+        }
+    }
+
+    /** Windows PowerShell saves text as UTF-16, each line of which would otherwise get an error of its own. */
+    private static void refuseUtf16(InputStream in) throws IOException {
+        in.mark(2);
+        int first = in.read();
+        boolean isUtf16 = (first == 0xff && in.read() == 0xfe) || (first == 0xfe && in.read() == 0xff);
+        in.reset();
+        if (isUtf16) {
+            throw new IOException("it is UTF-16; save the script as UTF-8");
         }
     }
 
@@ -166,9 +177,7 @@ final class Shell {
 
     /** Whether there is to be another line. */
     private boolean runLine(String line) {
-        if (line.stripLeading().startsWith(COMMENT)) {
-            return true;
-        }
+
         List<String> words;
         try {
             words = Words.of(line);

@@ -41,6 +41,9 @@ final class ValueFile {
      * @throws IOException if it cannot be read; the message names the file and says why
      */
     static SeekableByteChannel open(String name) throws IOException {
+        if (name.isEmpty()) {
+            throw new IOException("the file name is empty; name a file, or - for standard input");
+        }
         Path path = FileNames.path(name);
         if (Files.isDirectory(path)) {
             throw new IOException(name + " is a directory");
@@ -70,7 +73,7 @@ final class ValueFile {
         try {
             return takesAnyBytes ? bytes : TypedText.decode(name, bytes).getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(e.getMessage() + "; to store any bytes, add --raw", e);
         }
     }
 }

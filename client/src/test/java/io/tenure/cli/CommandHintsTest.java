@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code kv} says to the commands of etcdctl, redis-cli and the node. */
+/** What {@code kv} says to the commands of etcdctl, redis-cli and the node, and to files that it cannot use. */
 final class CommandHintsTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -33,9 +39,24 @@ final class CommandHintsTest {
         assertThat(errorOf(line, "shell")).contains(advice);
     }
 
+    @Test
+    void anUnusableFileGetsItsCauseAndAdvice(@TempDir Path directory) throws IOException {
+        assertThat(errorOf("", "import", "")).contains("the file name is empty");
+        assertThat(errorOf("\377", "set", "a", "--file", "-")).contains("--raw");
+        assertThat(errorOf("\377\376a\0\n\0b\0\n\0", "shell")).hasLineCount(1).contains("UTF-16");
+        Path file = Files.createFile(directory.resolve("file"));
+        assertThat(errorOf("", "backup", file + "/backup")).contains("cannot create a file in " + file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get\ra\r", "# a comment\rget a\r"})
+    void linesThatEndWithACarriageReturnAreNotJoined(String script) {
+        assertThat(errorOf(script, "shell")).contains("carriage return");
+    }
+
     private static String errorOf(String input, String... words) {
         StringWriter err = new StringWriter();
-        InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+        InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.ISO_8859_1));
         try (FakeCluster cluster = new FakeCluster(1)) {
             int code = Kv.run(
                     Map.of(Connection.VARIABLE, cluster.addresses()),

@@ -477,7 +477,7 @@ class KvTest {
 
         Files.write(file, new byte[] {'a', (byte) 0xff});
         assertThat(kv("set", "a", "--file", file.toString())).isEqualTo(1);
-        assertThat(err).hasToString("kv: " + file + " is not UTF-8 from byte 2 on\n");
+        assertThat(err).hasToString("kv: " + file + " is not UTF-8 from byte 2 on; to store any bytes, add --raw\n");
         assertThat(kv("set", "a", "--file", folder.toString())).isEqualTo(1);
         assertThat(err).hasToString("kv: " + folder + " is a directory\n");
         assertThat(kv("set", "a", "--file", folder + "/none")).isEqualTo(1);

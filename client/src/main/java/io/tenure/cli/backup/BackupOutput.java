@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -52,6 +53,8 @@ public final class BackupOutput implements BackupTarget {
             throw new IOException("the directory " + target.getParent() + " does not exist", e);
         } catch (AccessDeniedException e) {
             throw new IOException("no permission to create a file in " + target.getParent(), e);
+        } catch (FileSystemException e) {
+            throw new IOException("cannot create a file in " + target.getParent() + ": " + e.getReason(), e);
         }
         temporary.toFile().deleteOnExit();
         file = FileChannel.open(temporary, StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -8,6 +8,7 @@ import java.util.List;
  * shell. Quotes further inside a word hold it together and stay, so {@code {"a":"b c"}} is the word that was typed.
  */
 public final class Words {
+    private static final String LONE_RETURN = "a carriage return is inside the line; end lines with LF or CRLF";
     private static final char NONE = 0;
 
     private final String line;
@@ -20,11 +21,17 @@ public final class Words {
     }
 
     /**
-     * The words of a line.
+     * The words of a line. A comment, which begins with {@code #}, has none.
      *
-     * @throws IllegalArgumentException if it ends too early; the message says what is missing
+     * @throws IllegalArgumentException if it ends too early, or is several lines; the message says which
      */
     public static List<String> of(String line) {
+        if (line.stripLeading().startsWith("#")) {
+            if (line.strip().contains("\r")) {
+                throw new IllegalArgumentException(LONE_RETURN);
+            }
+            return List.of();
+        }
         Words words = new Words(line);
         while (words.skipBlanks()) {
             words.read();
@@ -33,8 +40,13 @@ public final class Words {
     }
 
     private boolean skipBlanks() {
+        boolean hasReturn = false;
         while (at < line.length() && isBlank(line.charAt(at))) {
-            at++;
+            hasReturn |= line.charAt(at++) == '\r';
+        }
+        // Otherwise "delete a", a carriage return and "get b" would delete b.
+        if (hasReturn && !words.isEmpty() && at < line.length()) {
+            throw new IllegalArgumentException(LONE_RETURN);
         }
         return at < line.length();
     }
