@@ -19,6 +19,9 @@ final class BackupArgument {
     }
 
     static <T> T read(Disk disk, String name, Function<BackupFile, T> reader) {
+        if (name.isEmpty()) {
+            throw new StorageException("the name of the backup is empty. Name a file, or - for standard input");
+        }
         if (name.equals(STANDARD_INPUT)) {
             return reader.apply(new BackupFile(disk, "standard input", System.in));
         }

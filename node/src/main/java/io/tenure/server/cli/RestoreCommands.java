@@ -193,10 +193,15 @@ final class RestoreCommands {
             if (addresses.isEmpty()) {
                 throw new ParameterException(spec.commandLine(), "--cluster has no address");
             }
-            if (BackupFile.isOne(disk, from)) {
+            if (!FileDisk.isStream(from) && BackupFile.isOne(disk, from)) {
                 throw new StorageException(from + " is a backup, which \"tenure restore\" reads");
             }
             try {
+                if (disk.exists(from) && !FileDisk.isDirectory(from)) {
+                    throw new StorageException(
+                            from
+                                    + " is not a directory. Name the survivor's data directory, or give a backup to \"tenure restore\"");
+                }
                 Closeable lock = disk.lockForReading(from);
                 try (lock) {
                     Survivor survivor = new Survivor(disk, from);

@@ -140,6 +140,17 @@ final class RestoreInputsTest {
                 .isEqualTo(Path.of("ca.pem"));
     }
 
+    @Test
+    void anEmptyNameAndAFileInThePlaceOfADirectoryAreExplained() throws IOException {
+        assertThat(tenure("verify", "")).isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("the name of the backup is empty");
+        String file = settings("").toString();
+        String unused = "127.0.0.1:" + FreePorts.find(1).get(0);
+        assertThat(tenure("recover", "--conf", file, "--from", file, "--cluster", unused))
+                .isEqualTo(Main.REFUSED);
+        assertThat(printed).contains("Name the survivor's data directory");
+    }
+
     private Path newPipe() throws Exception {
         Path pipe = directory.resolve("pipe" + pipes++);
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
