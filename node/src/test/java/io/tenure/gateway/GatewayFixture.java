@@ -108,6 +108,14 @@ public final class GatewayFixture {
     }
 
     public GatewayFixture(GatewayLimits limits, Wakeable gatewayWakeup) {
+        this(limits, gatewayWakeup, CLUSTER);
+    }
+
+    public GatewayFixture(GatewayLimits limits, String clusterId) {
+        this(limits, () -> {}, new ClusterView(clusterId, 1, CLUSTER::members));
+    }
+
+    private GatewayFixture(GatewayLimits limits, Wakeable gatewayWakeup, ClusterView cluster) {
         ring = new ClientRing(1 << 14, limits.valueBytesMax() + 4096);
         replies = new Inbox<>(64, gatewayWakeup);
         StoreReader store = new StoreReader() {
@@ -124,7 +132,7 @@ public final class GatewayFixture {
             }
         };
         gateway = new ClientGateway(
-                CLUSTER,
+                cluster,
                 () -> nowNanos,
                 new ClientQueues(
                         ring,

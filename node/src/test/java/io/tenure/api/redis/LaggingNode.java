@@ -31,7 +31,7 @@ final class LaggingNode implements AutoCloseable {
     static final int PATIENCE_MILLIS = 60_000;
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
-    final GatewayFixture follower = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 64, 64, 1000));
+    final GatewayFixture follower;
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final Network network;
     private final NettyStageRunner runner;
@@ -40,6 +40,7 @@ final class LaggingNode implements AutoCloseable {
     /** Opens its Redis port at {@code bind}. With {@code tls}, it is a secured node. */
     LaggingNode(String clusterId, int leader, HostPort leaderAddress, HostPort bind, Optional<NodeTls> tls)
             throws IOException {
+        follower = new GatewayFixture(new GatewayLimits(4096, VALUE_BYTES_MAX, 64, 64, 1000), clusterId);
         network = Network.open(
                         Thread::new, System::nanoTime, Runnable::run, new ClientMemory(16 << 20, System::nanoTime))
                 .with(tls);
