@@ -590,6 +590,34 @@
           </configuration>
         </plugin>
 
+        <!-- .ci/check-compatibility runs this plugin, and names the two jars. -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>${japicmp.version}</version>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${sdk.released}</path>
+              </file>
+            </oldVersion>
+            <newVersion>
+              <file>
+                <path>${sdk.current}</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <skipPomModules>false</skipPomModules>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <excludes>
+                <exclude>io.tenure.client.shaded</exclude>
+              </excludes>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
+        </plugin>
+
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
