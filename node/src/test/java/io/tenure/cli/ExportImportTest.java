@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv export} and {@code kv import} with whole nodes. */
 @Timeout(120)
+@Tag("full")
 final class ExportImportTest {
     @TempDir
     private Path directory;

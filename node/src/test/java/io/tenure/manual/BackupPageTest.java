@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/backup.md unchanged in a shell. Only the ports in its settings are replaced. */
 @Timeout(180)
+@Tag("full")
 final class BackupPageTest {
     private static final String START = "tenure --conf restored.yaml";
 

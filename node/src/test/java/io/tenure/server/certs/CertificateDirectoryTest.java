@@ -25,12 +25,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test starts with a copy of one directory, because each certificate costs a JVM. */
+@Tag("full")
 final class CertificateDirectoryTest {
     private static final CertsRequest FIRST = new CertsRequest(
             "prod", List.of("*.db.example.com", "::1", "::1"), List.of("LB", "10.0.0.1"), List.of("alice"), 30, false);

@@ -25,12 +25,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code security} settings as an operator meets them: in {@code --check}, at a start, and in a restore. */
 @Timeout(120)
+@Tag("full")
 final class SecuritySettingsTest {
     private static final String NODE = "urn:tenure:prod:node";
     private static final String FILES = "ca: certs/ca.pem, certificate: certs/node.pem, key: certs/node.key";
