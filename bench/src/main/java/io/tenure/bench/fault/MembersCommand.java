@@ -59,6 +59,9 @@ public final class MembersCommand implements Callable<Integer> {
             description = "upgrades: a built checkout of an older release that reads format 2")
     private Path oldBuild;
 
+    @Option(names = "--short", description = "upgrades: only one upgrade and rollback, from 0.2.0 or later")
+    private boolean isShort;
+
     @Mixin
     private ProcessOptions options;
 
@@ -71,6 +74,9 @@ public final class MembersCommand implements Callable<Integer> {
         }
         if ((check == Check.UPGRADES) != (oldBuild != null)) {
             throw options.refusal("upgrades needs --old-build, and the other checks do not take it");
+        }
+        if (isShort && check != Check.UPGRADES) {
+            throw options.refusal("only upgrades takes --short");
         }
         Path oldNodeJar = oldJar("node/target/node.jar");
         Path oldKvJar = oldJar("client/target/kv.jar");
@@ -139,6 +145,11 @@ public final class MembersCommand implements Callable<Integer> {
     }
 
     private void upgrades(ClusterPlan plan, Path oldNodeJar, Path oldKvJar) throws IOException, InterruptedException {
+        if (isShort) {
+            ClusterPlan older = part(plan, "format-3", 3, oldNodeJar, plan.settings());
+            problems.addAll(Upgrades.upgradeAndRollBack(older, plan, oldKvJar, System.out::println));
+            return;
+        }
         problems.addAll(Upgrades.replaceDeadMember(
                 part(plan, "dead-member", 3, oldNodeJar, plan.settings()), plan, System.out::println));
         for (int format = 1; format <= 2; format++) {

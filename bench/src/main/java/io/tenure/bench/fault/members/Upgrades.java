@@ -2,6 +2,7 @@ package io.tenure.bench.fault.members;
 
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.ProcessCluster;
+import io.tenure.client.members.MemberChange;
 import io.tenure.client.recipes.FencedLock;
 import io.tenure.client.recipes.HeldKey;
 import io.tenure.client.recipes.KeepAlive;
@@ -72,6 +73,25 @@ public final class Upgrades {
         }
     }
 
+    /** Upgrades a cluster in format 3 once and rolls it back, while an old client stays connected. Returns what is wrong. */
+    public static List<String> upgradeAndRollBack(
+            ClusterPlan older, ClusterPlan newer, Path oldKvJar, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (ProcessCluster cluster = new ProcessCluster(older);
+                LoadedCluster loaded = new LoadedCluster(cluster, WRITES_PER_SECOND);
+                OldClient client = new OldClient(
+                        oldKvJar, cluster.addresses(), older.folder().resolve("kv.out"))) {
+            Upgrades upgrades = new Upgrades(older, newer, cluster, loaded, progress);
+            loaded.operator().changeMembers(MemberChange.update(0).withRegion("eu"));
+            upgrades.check("the start", 3, client, Optional.empty());
+            upgrades.restartAs(newer);
+            upgrades.check("the upgrade", 3, client, Optional.empty());
+            upgrades.restartAs(older);
+            upgrades.check("the rollback", 3, client, Optional.empty());
+            return upgrades.finish(client);
+        }
+    }
+
     /**
      * Upgrades, rolls back, upgrades again, and grows to five members, while an old client stays connected. Returns what is wrong.
      *
@@ -93,10 +113,14 @@ public final class Upgrades {
                         : Optional.empty();
                 upgrades.upgradeAndGrow(client, lock);
             }
-            upgrades.require(client.finish(), "a command of the old client has failed; see kv.out");
-            upgrades.problems.addAll(loaded.finish(false, progress));
-            return upgrades.problems;
+            return upgrades.finish(client);
         }
+    }
+
+    private List<String> finish(OldClient client) throws IOException, InterruptedException {
+        require(client.finish(), "a command of the old client has failed; see kv.out");
+        problems.addAll(loaded.finish(false, progress));
+        return problems;
     }
 
     private void upgradeAndGrow(OldClient client, Optional<HeldKey> lock) throws IOException, InterruptedException {
