@@ -155,7 +155,8 @@ final class ClusterChoice {
             return null;
         }
         String evidence = known.all().stream()
-                .filter(node -> node.foreign != null && ((node.hasBelonged && !node.isRetired) || node.foreignSinceNanos >= servedAtNanos))
+                .filter(node -> node.foreign != null
+                        && ((node.hasBelonged && !node.isRetired) || node.foreignSinceNanos >= servedAtNanos))
                 .map(node -> node.foreign)
                 .collect(Collectors.joining("; "));
         return evidence.isEmpty()
