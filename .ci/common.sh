@@ -12,7 +12,8 @@ fail() {
 # broken build, and a check must not install any.
 hide_installed_tenure() {
   local real="$HOME/.m2/repository" entry
-  mkdir -p "$work/repository/io"
+  # Downloads are kept only below directories that exist already.
+  mkdir -p "$work/repository/io" "$real"/{com,net,org,io/github,io/netty}
   for entry in "$real"/* "$real"/io/*; do
     case "${entry#"$real"/}" in
       io | io/tenure) ;;
@@ -29,5 +30,8 @@ first_sh_block() { # PAGE
 # Makes a fresh clone that also has the uncommitted changes of the files that Git tracks.
 copy_sources() { # DIRECTORY
   git -c advice.detachedHead=false clone -q "$root" "$1"
-  git -C "$root" diff --quiet HEAD || git -C "$root" diff --binary HEAD | git -C "$1" apply
+  if ! git -C "$root" diff --quiet HEAD; then
+    git -C "$root" diff --binary HEAD | git -C "$1" apply --index
+    git -C "$1" -c user.name=check -c user.email=check@example.com commit -q -m "Uncommitted changes"
+  fi
 }

@@ -75,6 +75,7 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then java="$JAVA_HOM
 command -v "$java" > /dev/null || fail "java was not found; install a JDK of version 17 or newer"
 
 child=""
+maven_runner=run
 work="$(mktemp -d "${TMPDIR:-/tmp}/tenure-compare-builds.XXXXXX")" || fail "set TMPDIR to a directory that you can write to"
 trap clean_up EXIT
 trap 'exit 129' HUP

@@ -3,12 +3,13 @@
 # shellcheck shell=bash disable=SC2154
 
 # Runs Maven without tests and linters. Its output goes to standard error, because that of many scripts is a report.
+# A script can set $maven_runner to its own function for running commands.
 run_maven() { # CHECKOUT ARGUMENT...
   if ! command -v mvn > /dev/null; then
     echo "mvn was not found. The build needs Maven 3.8 or later." >&2
     return 1
   fi
-  (cd "$1" && mvn -B -q -DskipTests "${@:2}") >&2
+  ${maven_runner:-} mvn -B -q -f "$1/pom.xml" -DskipTests "${@:2}" >&2
 }
 
 # Sets $file, $module and $sources for one of the names that build_if_outdated accepts.

@@ -52,5 +52,5 @@ if [ "$target" != all ] && ! targets | grep -qx -- "$target"; then
   exit 2
 fi
 
-mvn -B -q -ntp test -Dfast -Dlint.skip -pl node -am -Dtest='FuzzTest#longRunFindsNothing' -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -B -q -ntp test -Dfast -pl node -am -Dtest='FuzzTest#longRunFindsNothing' -Dsurefire.failIfNoSpecifiedTests=false \
   -Dfuzz.name="$target" -Dfuzz.minutes="$minutes" -Dfuzz.keep="$keep" -Djunit.jupiter.execution.timeout.mode=disabled
