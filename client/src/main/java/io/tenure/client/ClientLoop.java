@@ -62,7 +62,7 @@ final class ClientLoop implements RequestDriver.Owner {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong outstandingBytes = new AtomicLong();
     private final AtomicLong sessionIndex;
-    /** Null until the cluster is pinned or has served a request. A background client shares it with its parent. */
+    /** Null until the cluster has served a request. A background client shares it with its parent. */
     private final AtomicReference<ClusterIdentity> identity;
 
     private volatile List<String> clusterWarnings = List.of();
@@ -83,10 +83,7 @@ final class ClientLoop implements RequestDriver.Owner {
         this.options = options;
         this.parent = parent;
         sessionIndex = parent == null ? new AtomicLong() : parent.sessionIndex;
-        identity = parent == null
-                ? new AtomicReference<>(
-                        options.clusterId().map(ClusterIdentity::parse).orElse(null))
-                : parent.identity;
+        identity = parent == null ? new AtomicReference<>() : parent.identity;
         this.thread = thread;
         loop = thread.loop();
         resolvers = Executors.newCachedThreadPool(new DefaultThreadFactory("tenure-resolve", true));
@@ -101,6 +98,7 @@ final class ClientLoop implements RequestDriver.Owner {
         // gone.
         loop.execute(() -> run(() -> {
             logic.surveyFirst();
+            options.clusterId().map(ClusterIdentity::parse).ifPresent(logic::pinCluster);
             adoptIdentity();
             logic.refreshMembers(now());
             onInput();
@@ -361,7 +359,9 @@ final class ClientLoop implements RequestDriver.Owner {
 
     /** Any thread. */
     Optional<String> clusterId() {
-        return Optional.ofNullable(identity.get()).map(ClusterIdentity::toString);
+        return Optional.ofNullable(identity.get())
+                .map(ClusterIdentity::toString)
+                .or(options::clusterId);
     }
 
     /** Any thread. */

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps a client with one cluster, although its addresses may lead to several after a restore or a recovery. The cluster is chosen by the
- * user, or by the first request that is served. Until then, two clusters are a conflict, which ends every request but those for a status.
+ * first request that is served. Until then, two clusters are a conflict, which ends every request but those for a status.
  */
 final class ClusterChoice {
     /** How long the first request waits for the handshake of a node that has accepted the connection. That node may be paused. */
@@ -16,6 +16,8 @@ final class ClusterChoice {
 
     private final Delivery delivery;
     private final KnownNodes known;
+    /** What the user requires of the cluster, or null. */
+    private ClusterIdentity pinned;
     /** Null until the cluster is chosen. */
     private ClusterIdentity chosen;
     /** Until then: the identity that was stated last, or null. */
@@ -24,7 +26,6 @@ final class ClusterChoice {
     private boolean surveys;
     private boolean hasDialedAll;
     private long surveyEndNanos = Long.MIN_VALUE;
-    private long servedAtNanos = Long.MIN_VALUE;
 
     ClusterChoice(Delivery delivery, KnownNodes known) {
         this.delivery = delivery;
@@ -33,6 +34,10 @@ final class ClusterChoice {
 
     ClusterIdentity chosen() {
         return chosen;
+    }
+
+    void pin(ClusterIdentity pin) {
+        pinned = pin;
     }
 
     void surveyFirst() {
@@ -54,7 +59,6 @@ final class ClusterChoice {
     }
 
     void onServed(long now, Node node) {
-        servedAtNanos = now;
         if (chosen == null) {
             choose(now, node.cluster);
         }
@@ -65,11 +69,11 @@ final class ClusterChoice {
         // An address that the client has only learned may have been reused, which is no reason to doubt the user's
         // list.
         ClusterIdentity expected = chosen != null || node.isGiven ? chosen : ofGivenAddresses();
+        if (pinned != null && !pinned.matches(stated)) {
+            expected = pinned;
+        }
         if (expected != null && !expected.matches(stated)) {
             String reason = "belongs to cluster " + stated + ", but this client uses cluster " + expected;
-            if (node.foreign == null) {
-                node.foreignSinceNanos = now;
-            }
             node.foreign = node.address + " " + reason;
             delivery.hangUp(now, node, reason);
             return false;
@@ -148,15 +152,15 @@ final class ClusterChoice {
 
     /**
      * Why the chosen cluster seems to be gone, or null: none of its nodes is connected, and another cluster has taken its place. A cluster
-     * that was already running on other addresses proves nothing.
+     * that runs on only some other addresses proves nothing.
      */
     String whyGone() {
-        if (chosen == null || !connected().isEmpty()) {
+        if (!connected().isEmpty()) {
             return null;
         }
+        boolean areAllForeign = known.all().stream().allMatch(node -> node.foreign != null);
         String evidence = known.all().stream()
-                .filter(node -> node.foreign != null
-                        && ((node.hasBelonged && !node.isRetired) || node.foreignSinceNanos >= servedAtNanos))
+                .filter(node -> node.foreign != null && ((node.hasBelonged && !node.isRetired) || areAllForeign))
                 .map(node -> node.foreign)
                 .collect(Collectors.joining("; "));
         return evidence.isEmpty()

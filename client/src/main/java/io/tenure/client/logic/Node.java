@@ -49,7 +49,6 @@ final class Node {
     /** A warning if the address last led to another cluster, or null. */
     String foreign;
 
-    long foreignSinceNanos;
     /** While connecting: whether the host has accepted the connection, so that only the handshake is missing. */
     boolean isReached;
 

@@ -285,6 +285,11 @@ public final class RequestLogic {
         return false;
     }
 
+    /** Hangs up on nodes that do not match. Several clusters can match, for example by name, and are then a conflict. Call it first. */
+    public void pinCluster(ClusterIdentity pin) {
+        delivery.choice.pin(pin);
+    }
+
     /** Hangs up on nodes of any other cluster. Without this, the first request that is served decides the cluster. */
     public void expectCluster(long now, ClusterIdentity cluster) {
         delivery.choice.choose(now, cluster);

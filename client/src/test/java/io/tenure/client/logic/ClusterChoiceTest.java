@@ -118,6 +118,24 @@ final class ClusterChoiceTest {
         assertThat(script.failed(read).isClusterGone()).isFalse();
     }
 
+    @Test
+    void aPinnedNameThatTwoClustersShareDoesNotChooseOne() {
+        script.logic.pinCluster(ClusterIdentity.parse("shop"));
+        aNewClientSendsNothingToTwoClusters("shop@7", "shop@8");
+    }
+
+    @Test
+    void anotherClusterThatIsFirstSeenDuringARestartEndsNothing() {
+        serveAtNode0();
+        script.disconnect(0);
+        greet(1, "shop@8");
+
+        long read = script.get("k");
+        script.pass(LogicScript.DEADLINE_MILLIS);
+
+        assertThat(script.failed(read).isClusterGone()).isFalse();
+    }
+
     private void serveAtNode0() {
         script.get("k");
         greet(0, "shop@7");
