@@ -23,6 +23,12 @@ import java.util.function.Supplier;
  * declares that it is rejoining. Confined to the network thread.
  */
 public final class KnownPeers {
+    /**
+     * The boot ID in the record of a ban. Version 0.2.0 wrote 0, and also banned healthy members whose clone it had seen. Its bans
+     * therefore keep a peer away from this node only.
+     */
+    private static final long CONFIRMED_BAN = 1;
+
     private static final String WAY_OUT =
             "it has lost its votes, lease promises and acknowledged writes. To recover: stop"
                     + " that node and check that its disk is mounted. If its own data directory is"
@@ -187,7 +193,7 @@ public final class KnownPeers {
         }
         if (sameFolder && before.bootCount() == KnownPeer.SHUT_OUT) {
             return new Objection(
-                    PeerRefusal.OLD_DIRECTORY,
+                    before.bootId() == CONFIRMED_BAN ? PeerRefusal.OLD_DIRECTORY : PeerRefusal.PEER_REFUSAL_UNSPECIFIED,
                     "node " + peer.id() + " has lost entries that it had acknowledged, or" + OLD_COPY);
         }
         if (sameFolder && isOlder(peer, before)) {
@@ -203,7 +209,7 @@ public final class KnownPeers {
     /** The ban is permanent, because the boot count of an old copy catches up if it is started often enough. */
     void banIfOld(KnownPeer peer, Objection objection) {
         if (objection != null && objection.kind() == PeerRefusal.OLD_DIRECTORY) {
-            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, 0));
+            remember(new KnownPeer(peer.id(), peer.incarnation(), KnownPeer.SHUT_OUT, CONFIRMED_BAN));
         }
     }
 
@@ -277,7 +283,7 @@ public final class KnownPeers {
         if (last == null || rejoining.contains(peer)) {
             return false;
         }
-        remember(new KnownPeer(peer, last.incarnation(), KnownPeer.SHUT_OUT, 0));
+        remember(new KnownPeer(peer, last.incarnation(), KnownPeer.SHUT_OUT, CONFIRMED_BAN));
         shutOut.forEach(listener -> listener.accept(peer));
         return true;
     }

@@ -170,6 +170,9 @@ public final class MemberRequests {
     /** Whether a member's own handshake, or the settings of this node, place it elsewhere than at this address from the log. */
     private boolean hasLeft(Member member, String address) {
         String stated = statedAddress.apply(member.id());
+        if (address.equals(stated)) {
+            return false; // This node's settings may be older than the member's move.
+        }
         return (!stated.isEmpty() && !stated.equals(member.peerAddress()))
                 || listed.stream()
                         .filter(each -> each.id() == member.id())
