@@ -43,7 +43,7 @@ final class SecuredUpIT {
         good("""
                 mkdir -p deploy {protocol,client,node}/{src/main,target}
                 touch pom.xml {protocol,client,node}/pom.xml
-                cp -R "$repo"/deploy/{local,lib,jvm.options} deploy
+                cp -R "$repo"/deploy/{build.sh,local,lib,jvm.options} deploy
                 for jar in node/target/node.jar client/target/kv.jar; do cp "$repo/$jar" $jar; done
                 """);
     }

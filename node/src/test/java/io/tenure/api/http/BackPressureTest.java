@@ -8,6 +8,8 @@ import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.GatewayFixture;
+import io.tenure.gateway.GatewayFixture;
+import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.TransactionReply;
@@ -48,7 +50,7 @@ final class BackPressureTest {
             new Forwarder(
                     node,
                     new ClusterView("test", 0, new TreeMap<>(Map.of(0, new HostPort("127.0.0.1", 1)))),
-                    null,
+                    new GatewayFixture(new GatewayLimits(4096, 4096, 64, 64, 1000)).gateway,
                     1,
                     () -> {}),
             () -> false,
