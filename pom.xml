@@ -613,6 +613,10 @@
               <excludes>
                 <exclude>io.tenure.client.shaded</exclude>
               </excludes>
+              <!-- The plugin does not load what it excludes. -->
+              <ignoreMissingClassesByRegularExpressions>
+                <expression>io.tenure.client.shaded.*</expression>
+              </ignoreMissingClassesByRegularExpressions>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
             </parameter>
