@@ -22,6 +22,7 @@ final class CommandLines {
             "install",
             "mvn",
             "grep",
+            "gunzip",
             "cmp",
             "awk",
             "tail",

@@ -138,7 +138,7 @@ final class ReadmeIT {
                 .blockAfter("<!-- other clients: run by the same test -->", "sh")
                 .lines()
                 .toList();
-        List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace", "name5", "OK");
+        List<String> answers = List.of("OK", "Drake", "\"revision\"", "Grace", "name5", "1\n1\n");
         assertThat(lines).hasSameSizeAs(answers);
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
