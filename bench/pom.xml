@@ -139,8 +139,26 @@
               <includes>
                 <include>**/${packaged.tests}.java</include>
               </includes>
+              <excludes>
+                <exclude>**/release/*</exclude>
+              </excludes>
               <!-- The longest tests are in the package deploy. If one of them came last, it would run alone. -->
               <runOrder>alphabetical</runOrder>
+            </configuration>
+          </execution>
+          <!-- These tests run commands as users type them, with the default timeouts, so no cluster under load runs beside them. -->
+          <execution>
+            <id>release</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${shade.skip}</skip>
+              <includes>
+                <include>**/release/${packaged.tests}.java</include>
+              </includes>
+              <forkCount>1</forkCount>
             </configuration>
           </execution>
         </executions>
