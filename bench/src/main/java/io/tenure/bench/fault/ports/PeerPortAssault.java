@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Connects to the peer port as a member, and sends {@link HarmlessPeerFrames}. */
 final class PeerPortAssault extends Assault {
     private final int member;
+    private final long memberIncarnation;
     private final int target;
     private final String clusterId;
     private final HarmlessPeerFrames frames;
@@ -24,10 +25,19 @@ final class PeerPortAssault extends Assault {
      * @param target the node at the port
      * @param term the cluster's current one, at least 1
      */
-    PeerPortAssault(int port, AtomicLong framesLeft, long seed, String clusterId, int member, int target, long term) {
+    PeerPortAssault(
+            int port,
+            AtomicLong framesLeft,
+            long seed,
+            String clusterId,
+            int member,
+            long memberIncarnation,
+            int target,
+            long term) {
         super(port, framesLeft, seed);
         this.clusterId = clusterId;
         this.member = member;
+        this.memberIncarnation = memberIncarnation;
         this.target = target;
         this.frames = new HarmlessPeerFrames(choices, member, target, term);
     }
@@ -44,14 +54,14 @@ final class PeerPortAssault extends Assault {
                 .setClusterId(clusterId)
                 .setNodeId(member)
                 .setIncarnation(incarnation)
-                .setBootCount(1)
+                .setBootCount(2)
                 .setTargetNodeId(target)
                 .build());
     }
 
     @Override
     void visit(Line line) throws IOException {
-        line.send(greeting(0x5eed));
+        line.send(greeting(memberIncarnation));
         byte[] welcome = line.receive();
         if (welcome == null || !HelloReply.parseFrom(welcome).getAccepted()) {
             problem("a member is not let in: " + (welcome == null ? "closed" : HelloReply.parseFrom(welcome)));

@@ -41,11 +41,12 @@ public final class PortFuzz {
     private final PortPlan plan;
     private final Consumer<String> out;
     private final List<String> problems = new ArrayList<>();
+    private long playedIncarnation;
 
     /**
      * Prepares it.
      *
-     * @param nodes those that are started; the cluster's last member is not
+     * @param nodes those that keep running; the fuzzer plays the cluster's last member
      * @param out sees a line now and then
      */
     public PortFuzz(ProcessCluster cluster, List<Integer> nodes, PortPlan plan, Consumer<String> out) {
@@ -88,9 +89,16 @@ public final class PortFuzz {
 
     /** A leader in a term above 0, and a log. */
     private ProcessCluster.Leader start() throws IOException, InterruptedException {
-        for (int id : nodes) {
-            cluster.start(id);
-        }
+        // A new cluster elects its first leader only once every member has started.
+        int played = nodes.size();
+        cluster.startAll();
+        cluster.awaitCaughtUp(played, PATIENCE);
+        cluster.terminate(played);
+        playedIncarnation = Files.readAllLines(cluster.dataFolder(played).resolve("metadata.txt")).stream()
+                .filter(line -> line.startsWith("incarnation "))
+                .map(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1)))
+                .findFirst()
+                .orElseThrow();
         ProcessCluster.Leader first = cluster.awaitLeader(PATIENCE);
         cluster.kill(first.id());
         cluster.start(first.id());
@@ -112,7 +120,14 @@ public final class PortFuzz {
         for (int id : nodes) {
             assaults.add(threads.submit(new ClientPortAssault(cluster.clientPort(id), clientFrames, seed + id)));
             assaults.add(threads.submit(new PeerPortAssault(
-                    cluster.peerPort(id), peerFrames, seed + 100 + id, CLUSTER_ID, nodes.size(), id, term)));
+                    cluster.peerPort(id),
+                    peerFrames,
+                    seed + 100 + id,
+                    CLUSTER_ID,
+                    nodes.size(),
+                    playedIncarnation,
+                    id,
+                    term)));
         }
         for (Future<List<String>> each : assaults) {
             problems.addAll(each.get());
