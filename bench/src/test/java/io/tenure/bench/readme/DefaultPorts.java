@@ -37,7 +37,7 @@ public final class DefaultPorts implements AutoCloseable {
                 .toList();
     }
 
-    private static boolean isInUse(int port) {
+    static boolean isInUse(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException e) {

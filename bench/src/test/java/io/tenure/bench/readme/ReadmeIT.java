@@ -80,7 +80,7 @@ final class ReadmeIT {
                 assertThat(Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"))
                                 .output())
                         .contains("node 0 stopped", "node 2 stopped", "node 3 stopped");
-                checkNodeStartedByHand(copy, ports);
+                checkNodeStartedByHand(copy);
             } finally {
                 if (Files.exists(copy.resolve("assignment"))) {
                     Shell.run(copy, scratch.resolve("down"), List.of("deploy/local/down.sh"));
@@ -104,7 +104,7 @@ final class ReadmeIT {
         assertThat(shell.output().lines()).contains("hello");
     }
 
-    private void checkNodeStartedByHand(Path copy, DefaultPorts ports) throws Exception {
+    private void checkNodeStartedByHand(Path copy) throws Exception {
         Path output = scratch.resolve("node.out");
         Process node = new ProcessBuilder("bash", "-c", "exec " + Readme.read().blockAfter("## Use it", "sh"))
                 .directory(copy.toFile())
@@ -114,7 +114,7 @@ final class ReadmeIT {
         try {
             Await.await(
                     Duration.ofMinutes(1),
-                    () -> (!node.isAlive() || ports.inUse().contains(7200)) ? true : null,
+                    () -> (!node.isAlive() || DefaultPorts.isInUse(7200)) ? true : null,
                     () -> "node 0 to listen");
             assertThat(node.isAlive()).as(Files.readString(output)).isTrue();
         } finally {

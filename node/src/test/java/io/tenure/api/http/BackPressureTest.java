@@ -8,7 +8,6 @@ import io.tenure.api.forward.Forwarder;
 import io.tenure.client.logic.Result;
 import io.tenure.cluster.ClusterView;
 import io.tenure.gateway.GatewayFixture;
-import io.tenure.gateway.GatewayFixture;
 import io.tenure.gateway.GatewayLimits;
 import io.tenure.protocol.HostPort;
 import io.tenure.protocol.proto.KeyVersion;
