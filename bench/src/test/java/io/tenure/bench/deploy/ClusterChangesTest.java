@@ -21,8 +21,8 @@ final class ClusterChangesTest {
     private static final String CLUSTER = """
             set -euo pipefail
             me=test wait_seconds=0 checks=0
-            . $repo/deploy/local/common.sh
-            . $repo/deploy/local/changes.sh
+            . "$repo"/deploy/local/common.sh
+            . "$repo"/deploy/local/changes.sh
             await_leader() { leader="${leaders[checks++]}"; [ "$leader" != - ] && echo healthy; }
             await_vote() { await_rejoined "logs_node_$1" 0; }
             restart_node() { echo "restart $1"; }
