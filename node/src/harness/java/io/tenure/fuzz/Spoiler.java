@@ -43,7 +43,7 @@ public final class Spoiler {
         if (count == 0 || choices.onceIn(3)) {
             Object added = isMessage
                     ? spoilt.newBuilderForField(field).buildPartial()
-                    : value(field, field.getJavaType() == FieldDescriptor.JavaType.LONG ? (Object) 0L : 0, choices);
+                    : value(field, emptyElement(field), choices);
             spoilt.addRepeatedField(field, added);
             return;
         }
@@ -51,6 +51,15 @@ public final class Spoiler {
         Object before = spoilt.getRepeatedField(field, at);
         spoilt.setRepeatedField(
                 field, at, isMessage ? spoil((Message) before, choices) : value(field, before, choices));
+    }
+
+    private static Object emptyElement(FieldDescriptor field) {
+        return switch (field.getJavaType()) {
+            case LONG -> 0L;
+            case BOOLEAN -> false;
+            case BYTE_STRING -> ByteString.EMPTY;
+            default -> 0;
+        };
     }
 
     private static Object value(FieldDescriptor field, Object before, Choices choices) {
