@@ -111,10 +111,14 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
         while (next.isPresent()) {
             X509Certificate last = next.get();
             chain.add(last);
-            next = certificates.stream()
+            List<X509Certificate> named = certificates.stream()
                     .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal())
                             && !chain.contains(each))
-                    .findFirst();
+                    .toList();
+            // One that has only the issuer's name stays in the chain, so that the error can describe it.
+            next = new Authorities(named)
+                    .issuerOf(List.of(last))
+                    .or(() -> named.stream().findFirst());
         }
         return List.copyOf(chain);
     }

@@ -71,6 +71,19 @@ final class TlsFilesTest {
     }
 
     @Test
+    void aRenewedIntermediateIsPreferredToItsExpiredPredecessor() throws Exception {
+        X509Bundle old = named("intermediate")
+                .setIsCertificateAuthority(true)
+                .notAfter(Instant.now().minusSeconds(60))
+                .buildIssuedBy(root);
+        Files.writeString(
+                files.certificate(),
+                leaf.getCertificatePEM() + old.getCertificatePEM() + intermediate.getCertificatePEM());
+
+        assertThat(files.load().chain()).containsExactly(leaf.getCertificate(), intermediate.getCertificate());
+    }
+
+    @Test
     void anExpiredIntermediateIsNamed() throws Exception {
         X509Bundle old = named("intermediate")
                 .setIsCertificateAuthority(true)
