@@ -67,10 +67,17 @@ final class AddressExchangeTest {
                     "all are connected", () -> client.members().stream().allMatch(member -> member.lagEntries() == 0));
             Await.until("node 0 leads", () -> KvRun.of(client, "transfer", "0").exitCode() == 0);
 
+            if (!leaderMoves) {
+                assertThat(KvRun.of(client, "members", "update", "0", "--client", client(2))
+                                .err())
+                        .as("a handshake does not say that the client address has moved")
+                        .contains("node 2 already has the address");
+            }
             for (int id : moved) {
                 KvRun run = update(client, id, machines.get(id));
                 assertThat(run.exitCode()).as(run.err()).isZero();
             }
+            assertThat(update(client, 0, machines.get(1)).err()).contains("node 1 already has the address");
             assertThat(client.members())
                     .map(Member::clientAddress)
                     .isEqualTo(machines.stream().map(this::client).toList());

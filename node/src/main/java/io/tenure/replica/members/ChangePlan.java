@@ -212,10 +212,13 @@ final class ChangePlan {
         for (Member other : current.members()) {
             boolean stays =
                     other.id() != member.id() && !request.getRemoveList().contains(other.id());
+            // Handshakes state only peer addresses. A member that takes one over may have its client address, too.
+            boolean takesOver =
+                    member.peerAddress().equals(other.peerAddress()) && hasLeft.test(other, other.peerAddress());
             for (String address : List.of(member.peerAddress(), member.clientAddress())) {
                 boolean isShared = address.equals(other.peerAddress()) || address.equals(other.clientAddress());
                 require(
-                        !(stays && isShared) || (request.hasUpdate() && hasLeft.test(other, address)),
+                        !(stays && isShared) || (request.hasUpdate() && (takesOver || hasLeft.test(other, address))),
                         "node " + other.id() + " already has the address " + address + advice + other.id());
             }
         }

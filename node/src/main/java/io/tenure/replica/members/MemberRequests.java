@@ -173,7 +173,7 @@ public final class MemberRequests {
         if (address.equals(stated)) {
             return false; // This node's settings may be older than the member's move.
         }
-        return (!stated.isEmpty() && !stated.equals(member.peerAddress()))
+        return (!stated.isEmpty() && address.equals(member.peerAddress()))
                 || listed.stream()
                         .filter(each -> each.id() == member.id())
                         .map(Settings.Member::asVoter)
