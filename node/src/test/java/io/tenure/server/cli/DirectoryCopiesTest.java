@@ -25,13 +25,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes on real disks and sockets, whose operator copies, restores and discards their data directories. */
+/** Nodes on real disks and sockets, whose operator copies, restores and discards their data directories. */
 @Tag("full")
 @Timeout(120)
 final class DirectoryCopiesTest {
@@ -39,15 +38,16 @@ final class DirectoryCopiesTest {
     Path root;
 
     private final Map<String, TenureNode> running = new TreeMap<>();
+    private int size;
     private List<Integer> ports;
     private TenureClient client;
 
     private record Ran(int exitCode, String output) {}
 
-    @BeforeEach
-    void startCluster() throws IOException {
+    private void startCluster(int members) throws IOException {
+        size = members;
         ports = FreePorts.find(12);
-        for (int id = 0; id < 3; id++) {
+        for (int id = 0; id < size; id++) {
             start("data", id);
         }
         client = TenureClient.connect(ClientOptions.of(addresses()).withTimeout(Duration.ofSeconds(60)));
@@ -62,6 +62,7 @@ final class DirectoryCopiesTest {
 
     @Test
     void clonesOfTwoMembersExitAndTheOriginalsKeepTheirPlaces() throws Exception {
+        startCluster(3);
         for (int id = 1; id < 3; id++) {
             int cloned = id;
             copy("data", "clone", id);
@@ -81,6 +82,7 @@ final class DirectoryCopiesTest {
 
     @Test
     void aRefusedCopyStaysOutAfterARestartUntilItRejoins() throws IOException {
+        startCluster(3);
         stop("data", 2);
         putBackOldCopy(1);
         startAndAwaitRefusal(1);
@@ -110,7 +112,32 @@ final class DirectoryCopiesTest {
     }
 
     @Test
+    void twoRefusedMembersOfFiveRejoinTogether() throws IOException {
+        startCluster(5);
+        for (int id : List.of(3, 4)) {
+            putBackOldCopy(id);
+        }
+        for (int id : List.of(3, 4)) {
+            startAndAwaitRefusal(id);
+        }
+
+        for (int id : List.of(3, 4)) {
+            stop("data", id);
+            Ran ran = rejoin(id);
+            assertThat(ran.exitCode()).as(ran.output()).isZero();
+            start("data", id);
+        }
+        Await.until("both have rejoined", () -> hasRejoined(3) && hasRejoined(4));
+        stop("data", 0);
+        stop("data", 1);
+
+        assertThat(client.get("k")).hasValue("new");
+        writeToAll("newer");
+    }
+
+    @Test
     void recoverWorksWhileARefusedMajorityIsRunning() throws IOException {
+        startCluster(3);
         putBackOldCopy(1);
         putBackOldCopy(2);
         startAndAwaitRefusal(1);
@@ -139,6 +166,7 @@ final class DirectoryCopiesTest {
 
     @Test
     void rejoinKeepsAnIntactDirectoryThatTheMajorityNeeds() throws IOException {
+        startCluster(3);
         stop("data", 2);
         stop("data", 1);
 
@@ -156,6 +184,7 @@ final class DirectoryCopiesTest {
 
     @Test
     void rejoinDiscardsADirectoryThatIsOld() throws IOException {
+        startCluster(3);
         putBackOldCopy(1);
         stop("data", 2);
         Ran old = rejoin(1);
@@ -165,6 +194,7 @@ final class DirectoryCopiesTest {
 
     @Test
     void rejoinOfOneMemberOfAHealthyClusterNeedsNoForce() throws IOException {
+        startCluster(3);
         stop("data", 1);
 
         Ran ran = rejoin(1);
@@ -202,11 +232,17 @@ final class DirectoryCopiesTest {
 
     private void writeToAll(String value) {
         client.set("k", value);
-        long index = IntStream.range(0, 3).mapToLong(this::commitIndex).max().orElseThrow();
+        long index = IntStream.range(0, size).mapToLong(this::commitIndex).max().orElseThrow();
         Await.until(
                 "all running nodes have the write",
-                () -> IntStream.range(0, 3)
+                () -> IntStream.range(0, size)
                         .allMatch(id -> !running.containsKey("data" + id) || commitIndex(id) >= index));
+    }
+
+    private boolean hasRejoined(int id) {
+        return report(id)
+                .filter(report -> report.numbers().get("rejoining") == 0)
+                .isPresent();
     }
 
     private long commitIndex(int id) {
@@ -240,7 +276,7 @@ final class DirectoryCopiesTest {
 
     /** A clone listens on ports of its own. */
     private String settings(String dataDir, int id) throws IOException {
-        String members = IntStream.range(0, 3)
+        String members = IntStream.range(0, size)
                 .mapToObj(each -> member(each, each == id && dataDir.equals("clone") ? 3 + id : each))
                 .collect(Collectors.joining());
         String text =
@@ -254,7 +290,7 @@ final class DirectoryCopiesTest {
     }
 
     private String addresses() {
-        return IntStream.range(0, 3)
+        return IntStream.range(0, size)
                 .mapToObj(id -> "127.0.0.1:" + ports.get(2 * id + 1))
                 .collect(Collectors.joining(","));
     }
