@@ -22,6 +22,12 @@ import java.util.stream.Stream;
  * outgoing connections share it. Confined to the network thread.
  */
 public final class Membership {
+    /**
+     * A process that states an unknown address is dialed there only after this many handshakes, which take about ten seconds. That gives
+     * a clone the time to meet a member that reaches the original, and the original the time to finish a restart.
+     */
+    public static final int HANDSHAKES_BEFORE_MOVE = 20;
+
     private final NodeIdentity self;
     private final SortedMap<Integer, HostPort> listedAddresses;
     private final KnownPeers known;
@@ -139,12 +145,28 @@ public final class Membership {
         KnownPeer process =
                 new KnownPeer(hello.getNodeId(), hello.getIncarnation(), hello.getBootCount(), hello.getBootId());
         Objection objection = known.processes().admit(process, hello.getRejoining(), revisionBefore);
-        if (objection != null
-                && objection.kind() == PeerRefusal.UNCONFIRMED_PROCESS
-                && !known.processes().responds(process.id())) {
-            learnAddress(hello); // A member that is new or has moved can be confirmed only there.
+        if (objection == null
+                || objection.kind() != PeerRefusal.UNCONFIRMED_PROCESS
+                || known.processes().responds(process.id())) {
+            return objection;
         }
+        if (statesUnknownAddress(hello) && known.processes().countHandshake(process) < HANDSHAKES_BEFORE_MOVE) {
+            return new Objection(
+                    PeerRefusal.UNCONFIRMED_PROCESS,
+                    "node " + process.id() + " is known at " + addressesOf(process.id())
+                            + ", so this process may be a clone. It will be accepted in about ten seconds if nothing responds there");
+        }
+        learnAddress(hello); // A member that is new or has moved can be confirmed only there.
         return objection;
+    }
+
+    /** Whether a known member states an address at which no member is expected. Members may exchange their addresses. */
+    private boolean statesUnknownAddress(Hello hello) {
+        HostPort address = RedisAddresses.parse(hello.getPeerAddress());
+        return address != null
+                && peers().contains(hello.getNodeId())
+                && Stream.concat(peers().stream(), Stream.of(self.nodeId()))
+                        .noneMatch(id -> addressesOf(id).contains(address));
     }
 
     /** Whether a committed configuration has removed the node. */

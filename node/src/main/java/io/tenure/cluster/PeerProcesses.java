@@ -18,6 +18,8 @@ public final class PeerProcesses {
     /** {@code dialedAt} is the revision at which the connection was begun. */
     private record Response(KnownPeer process, int dialedAt, boolean isAcceptable) {}
 
+    private record Claim(KnownPeer process, int handshakes) {}
+
     private final KnownPeers known;
 
     /** The response to the latest connection to each peer, if there was one. */
@@ -25,6 +27,9 @@ public final class PeerProcesses {
 
     /** The revision at which each unconfirmed process first connected, oldest first. */
     private final Map<KnownPeer, Integer> sightings = new LinkedHashMap<>();
+
+    /** By peer, the latest process that has stated an unknown address since the peer last responded. */
+    private final Map<Integer, Claim> claims = new HashMap<>();
 
     private IntConsumer dial = peer -> {};
 
@@ -41,6 +46,7 @@ public final class PeerProcesses {
     public void onResponse(KnownPeer process, boolean isRejoining, int revisionBefore) {
         Objection objection = known.objectionTo(process, isRejoining, revisionBefore);
         responses.put(process.id(), new Response(process, revisionBefore, objection == null));
+        claims.remove(process.id());
         known.banIfOld(process, objection);
     }
 
@@ -57,6 +63,15 @@ public final class PeerProcesses {
     /** This node connects only to these peers from now on. */
     void retain(Set<Integer> peers) {
         responses.keySet().retainAll(peers);
+        claims.keySet().retainAll(peers);
+    }
+
+    /** Returns how often in a row this process has connected, including now, while its member did not respond. */
+    int countHandshake(KnownPeer process) {
+        Claim last = claims.get(process.id());
+        int handshakes = last != null && last.process().equals(process) ? last.handshakes() + 1 : 1;
+        claims.put(process.id(), new Claim(process, handshakes));
+        return handshakes;
     }
 
     /** Why a process that has connected must be refused, or null. Only the member's own process changes what is recorded of its boots. */

@@ -11,6 +11,7 @@ import io.tenure.protocol.ProtocolVersion;
 import io.tenure.protocol.proto.ConnectionRole;
 import io.tenure.protocol.proto.Hello;
 import io.tenure.protocol.proto.HelloReply;
+import io.tenure.protocol.proto.PeerRefusal;
 import io.tenure.raft.Configuration;
 import io.tenure.raft.EntryId;
 import io.tenure.raft.Member;
@@ -90,6 +91,63 @@ final class PeerAdmissionTest {
                 .setPeerAddress("real:1")
                 .build());
         assertThat(membership.addressesOf(3)).containsExactly(new HostPort("log3", 1), new HostPort("real", 1));
+    }
+
+    @Test
+    void aCloneAtItsOwnAddressIsNotDialedWhileTheOriginalIsBrieflyUnreachable() {
+        Membership membership = node(2, MemberView.of(CHANGED));
+        KnownPeer original = new KnownPeer(3, 103, 1, 1);
+        membership.known().admit(original, false);
+
+        for (int attempt = 1; attempt < Membership.HANDSHAKES_BEFORE_MOVE; attempt++) {
+            assertThat(secondBootConnects("clone:1", membership)).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
+            assertThat(membership.addressesOf(3)).containsExactly(new HostPort("log3", 1));
+        }
+        membership
+                .known()
+                .processes()
+                .onResponse(original, false, membership.known().revision());
+        assertThat(secondBootConnects("clone:1", membership)).isEqualTo(PeerRefusal.UNCONFIRMED_PROCESS);
+        membership
+                .known()
+                .processes()
+                .onResponse(original, false, membership.known().revision());
+
+        assertThat(secondBootConnects("clone:1", membership)).isEqualTo(PeerRefusal.DUPLICATE_PROCESS);
+        assertThat(membership.addressesOf(3)).containsExactly(new HostPort("log3", 1));
+    }
+
+    @Test
+    void aMemberThatHasMovedWithoutAnUpdateIsDialedOnceItsOldAddressStaysSilent() {
+        Membership membership = node(2, MemberView.of(CHANGED));
+
+        for (int attempt = 0; attempt < Membership.HANDSHAKES_BEFORE_MOVE; attempt++) {
+            secondBootConnects("moved:1", membership);
+        }
+
+        assertThat(membership.addressesOf(3)).contains(new HostPort("moved", 1));
+    }
+
+    @Test
+    void aNewMemberAndAnExchangedAddressAreDialedAtOnce() {
+        Membership stale = node(2, MemberView.of(FOUNDING));
+        secondBootConnects("log3:1", stale);
+        assertThat(stale.addressesOf(3)).containsExactly(new HostPort("log3", 1));
+
+        Membership current = node(2, MemberView.of(CHANGED));
+        secondBootConnects("log0:1", current);
+        assertThat(current.addressesOf(3)).contains(new HostPort("log0", 1));
+    }
+
+    private static PeerRefusal secondBootConnects(String statedAddress, Membership to) {
+        Hello hello = hello(node(3, MemberView.of(CHANGED))).toBuilder()
+                .setBootCount(2)
+                .setBootId(2)
+                .setPeerAddress(statedAddress)
+                .build();
+        return new HandshakeValidator(to.self())
+                .validatePeer(hello, to, to.known().revision())
+                .getPeerRefusal();
     }
 
     @Test
