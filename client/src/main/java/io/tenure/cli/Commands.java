@@ -1,5 +1,19 @@
 package io.tenure.cli;
 
+import io.tenure.cli.backup.BackupCommand;
+import io.tenure.cli.cluster.ClusterCommands;
+import io.tenure.cli.common.Subcommand;
+import io.tenure.cli.keys.GetCommand;
+import io.tenure.cli.keys.LockCommand;
+import io.tenure.cli.keys.ReadCommands;
+import io.tenure.cli.keys.ScanCommand;
+import io.tenure.cli.keys.SetCommand;
+import io.tenure.cli.keys.WatchCommand;
+import io.tenure.cli.keys.WriteCommands;
+import io.tenure.cli.members.MembersCommand;
+import io.tenure.cli.migration.MigrationCommands;
+import io.tenure.cli.security.UserCommand;
+import io.tenure.cli.shell.ShellCommand;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;

@@ -1,5 +1,10 @@
 package io.tenure.cli;
 
+import io.tenure.cli.common.Connection;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.keys.AskOption;
+import io.tenure.cli.keys.LockCommand;
+import io.tenure.cli.members.MembersCommand;
 import io.tenure.cli.terminal.CommandHints;
 import io.tenure.client.DeniedException;
 import io.tenure.client.InvalidRequestException;
@@ -35,20 +40,20 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                     ? "; a retry cannot find out the outcome, so read the key to see whether the write was applied"
                     : unknown.requestId().map(id -> "; " + AskOption.advice(id)).orElse("");
             line.getErr().println(message + connection.origin() + advice);
-            return Kv.UNKNOWN;
+            return ExitCode.UNKNOWN;
         }
         if (failure instanceof NotDoneException) {
             String advice = message.contains("knows no leader") ? "; run 'kv health' for the next step" : "";
             line.getErr().println(message + advice + connection.origin());
-            return Kv.NOT_DONE;
+            return ExitCode.NOT_DONE;
         }
         if (failure instanceof DeniedException) {
             line.getErr().println(message);
-            return Kv.DENIED;
+            return ExitCode.DENIED;
         }
         if (failure instanceof InvalidRequestException || failure instanceof IOException) {
             line.getErr().println(message);
-            return Kv.REFUSED;
+            return ExitCode.REFUSED;
         }
         throw failure;
     }
@@ -65,7 +70,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         PrintWriter err = line.getErr();
         err.println("kv: " + message(wrong, line));
         err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
-        return Kv.REFUSED;
+        return ExitCode.REFUSED;
     }
 
     /** Reports that a help option was given together with a key or a value. */
@@ -73,7 +78,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         PrintWriter err = line.getErr();
         err.println("kv: nothing was done, because an argument is a help option; " + END_OF_OPTIONS + usage(line));
         line.usage(err);
-        return Kv.REFUSED;
+        return ExitCode.REFUSED;
     }
 
     private static String message(ParameterException wrong, CommandLine line) {

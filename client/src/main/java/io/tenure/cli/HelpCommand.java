@@ -1,5 +1,7 @@
 package io.tenure.cli;
 
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Subcommand;
 import io.tenure.cli.terminal.CommandHints;
 import java.util.List;
 import picocli.CommandLine;
@@ -33,6 +35,6 @@ final class HelpCommand extends Subcommand {
             }
         }
         asked.usage(kv.out());
-        return Kv.DONE;
+        return ExitCode.DONE;
     }
 }

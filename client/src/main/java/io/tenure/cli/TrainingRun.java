@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.tenure.cli.common.ExitCode;
 import io.tenure.cli.terminal.Startup;
 import io.tenure.command.CommandProcess;
 import io.tenure.protocol.proto.ClientReply;
@@ -48,7 +49,7 @@ final class TrainingRun {
      */
     public static void main(String[] args) throws IOException {
         Startup.configureLibraries();
-        int code = Kv.DONE;
+        int code = ExitCode.DONE;
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             TrainingRun run = new TrainingRun(server);
             startDaemon(run::accept);
@@ -63,7 +64,7 @@ final class TrainingRun {
         String cluster = command.startsWith("--") ? "" : " --timeout 30s --cluster " + address();
         return CommandProcess.run(
                 "kv",
-                Kv.REFUSED,
+                ExitCode.REFUSED,
                 (command + cluster).split(" ", -1),
                 (out, err, words) -> Kv.run(InputStream.nullInputStream(), out, err, words));
     }

@@ -2,6 +2,8 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cli.common.Connection;
+import io.tenure.cli.common.ExitCode;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
 import java.io.ByteArrayInputStream;
@@ -64,7 +66,7 @@ final class CommandHintsTest {
                     new CommandOutput(OutputStream.nullOutputStream()),
                     new PrintWriter(err, true),
                     words);
-            assertThat(code).isEqualTo(Kv.REFUSED);
+            assertThat(code).isEqualTo(ExitCode.REFUSED);
         }
         return err.toString();
     }

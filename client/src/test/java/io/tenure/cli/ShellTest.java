@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.tenure.cli.terminal.History;
+import io.tenure.cli.shell.History;
+import io.tenure.cli.shell.Shell;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
 import io.tenure.command.CommandOutput;

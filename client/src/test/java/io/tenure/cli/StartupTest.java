@@ -2,6 +2,9 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cli.keys.ConditionOptions;
+import io.tenure.cli.keys.GetCommand;
+import io.tenure.cli.keys.RangeOptions;
 import io.tenure.client.FakeCluster;
 import io.tenure.client.TenureClient;
 import java.nio.file.Files;

@@ -2,7 +2,8 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.cli.security.SecurityStatus;
+import io.tenure.cli.cluster.SecurityStatus;
+import io.tenure.cli.common.ExitCode;
 import io.tenure.client.ClusterStatus;
 import io.tenure.client.FakeCluster;
 import io.tenure.command.CommandOutput;
@@ -51,7 +52,7 @@ class UserCommandTest {
     @Test
     void aTokenIsPrintedIfTheResponseIsLost() {
         cluster.script = (node, request) -> receive(request) ? FakeCluster.SILENCE : users(true);
-        assertThat(kv("user", "add", "alice", "--timeout", "2s")).isEqualTo(Kv.UNKNOWN);
+        assertThat(kv("user", "add", "alice", "--timeout", "2s")).isEqualTo(ExitCode.UNKNOWN);
         assertIsTheReceivedToken(out.toString());
     }
 
@@ -60,7 +61,7 @@ class UserCommandTest {
         cluster.script = (node, request) -> users(!receive(request));
         Path file = directory.resolve("token");
         assertThat(kv("user", "add", "alice", "--token-out", file.toString(), "--timeout", "2s"))
-                .isEqualTo(Kv.UNKNOWN);
+                .isEqualTo(ExitCode.UNKNOWN);
         assertThat(err.toString()).contains("because it is being committed");
         assertIsTheReceivedToken(Files.readString(file));
     }

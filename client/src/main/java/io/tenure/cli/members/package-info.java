@@ -1,2 +1,2 @@
-/** The output of {@code kv members}. */
+/** {@code kv members} and its output. */
 package io.tenure.cli.members;

@@ -1,2 +1,2 @@
-/** The logic of {@code kv export} and {@code kv import}: the sources of keys, and the reading and writing of them in bulk. */
+/** {@code kv export} and {@code kv import}: the sources of keys, and the reading and writing of them in bulk. */
 package io.tenure.cli.migration;

@@ -1,2 +1,2 @@
-/** The credentials of {@code kv}, and its output about users, tokens and certificates. */
+/** {@code kv user}, and its output about users and tokens. */
 package io.tenure.cli.security;

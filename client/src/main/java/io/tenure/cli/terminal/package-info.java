@@ -1,2 +1,2 @@
-/** What {@code kv} needs to work in a terminal: the parsing and history of shell lines, signals, and child processes. */
+/** What {@code kv} needs to work in a terminal: a quick start, hints for mistyped commands, signals, and child processes. */
 package io.tenure.cli.terminal;

@@ -1,0 +1,56 @@
+package io.tenure.cli.cluster;
+
+import io.tenure.client.ClusterStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the nodes report about consistency checks. Older nodes report nothing, and secured ones report only to a monitor. */
+public final class CheckStatus {
+    private CheckStatus() {}
+
+    /** The lines for {@code kv status}. */
+    public static List<String> lines(ClusterStatus status) {
+        List<String> lines = new ArrayList<>();
+        lastCheck(status)
+                .ifPresent(last -> lines.add("last consistency check: " + last.get("checkAgeMillis") / 1000
+                        + " s ago at index " + last.get("checkIndex") + "; " + last.get("checkEqual") + " equal, "
+                        + last.get("checkDifferent") + " different, " + last.get("checkNotChecked") + " not checked"));
+        List<String> warnings = warnings(status);
+        lines.addAll(warnings);
+        if (warnings.isEmpty()
+                && status.nodes().stream().anyMatch(node -> numbersOf(node).getOrDefault("checkDifferences", 0L) > 0)) {
+            lines.add("an earlier check found a difference; the logs of the nodes have the details");
+        }
+        return lines;
+    }
+
+    /** The differences that still need an operator. */
+    public static List<String> warnings(ClusterStatus status) {
+        List<String> warnings = new ArrayList<>();
+        for (ClusterStatus.Node node : status.nodes()) {
+            long index = numbersOf(node).getOrDefault("checkDifferedAtIndex", 0L);
+            if (index > 0) {
+                warnings.add("warning: the data of node " + node.id().orElseThrow()
+                        + " differed from the majority at index " + index + "; see docs/consistency-check.md");
+            }
+        }
+        if (warnings.isEmpty() && lastCheck(status).orElse(Map.of()).getOrDefault("checkDifferent", 0L) > 0) {
+            warnings.add("warning: the members had different data in the last check; run 'kv check'");
+        }
+        return warnings;
+    }
+
+    private static Optional<Map<String, Long>> lastCheck(ClusterStatus status) {
+        return status.nodes().stream()
+                .map(CheckStatus::numbersOf)
+                .filter(numbers -> numbers.getOrDefault("checkAgeMillis", -1L) >= 0)
+                .min(Comparator.comparing(numbers -> numbers.get("checkAgeMillis")));
+    }
+
+    private static Map<String, Long> numbersOf(ClusterStatus.Node node) {
+        return node.report().map(ClusterStatus.Report::numbers).orElse(Map.of());
+    }
+}

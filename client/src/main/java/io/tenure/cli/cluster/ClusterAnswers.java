@@ -1,0 +1,200 @@
+package io.tenure.cli.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Format;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.TransferResult;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The output of {@code kv health}, {@code kv status} and {@code kv transfer}. */
+final class ClusterAnswers {
+    private static final List<String> COLUMNS = List.of(
+            "NODE",
+            "ADDRESS",
+            "ROLE",
+            "TERM",
+            "LEADER",
+            "LEASE LEFT",
+            "BEAT/LEASE/ELECTION MS",
+            "LAST",
+            "COMMIT",
+            "MEMORY MIB",
+            "VERSION",
+            "FORMAT",
+            "");
+
+    private ClusterAnswers() {}
+
+    static void printHealthy(PrintWriter out, Format format, int leader) {
+        if (format == Format.TEXT) {
+            out.println("healthy: node " + leader + " is the leader, and a majority responds");
+            return;
+        }
+        Answers.printJson(out, json -> {
+            json.writeBooleanField("healthy", true);
+            json.writeNumberField("leader", leader);
+        });
+    }
+
+    static void printUnhealthyAsJson(PrintWriter out, String error) {
+        Answers.printJson(out, json -> {
+            json.writeBooleanField("healthy", false);
+            json.writeStringField("error", error);
+        });
+    }
+
+    static void printTransfer(PrintWriter out, Format format, TransferResult result) {
+        if (format == Format.TEXT) {
+            out.println("node " + result.leader() + " leads");
+            return;
+        }
+        Answers.printJson(out, json -> {
+            json.writeStringField("outcome", "done");
+            json.writeNumberField("leader", result.leader());
+            json.writeNumberField("term", result.term());
+        });
+    }
+
+    static void printStatus(PrintWriter out, Format format, ClusterStatus status) {
+        if (format == Format.TEXT) {
+            printTable(out, status);
+        } else {
+            Answers.printJson(out, json -> writeStatus(json, status));
+        }
+    }
+
+    private static void writeStatus(JsonGenerator json, ClusterStatus status) throws IOException {
+        json.writeStringField("cluster", status.cluster());
+        writeIdentities(json, status);
+        Answers.writeId(json, "leader", status.leader());
+        json.writeArrayFieldStart("nodes");
+        for (ClusterStatus.Node node : status.nodes()) {
+            Optional<ClusterStatus.Report> report = node.report();
+            json.writeStartObject();
+            Answers.writeId(json, "id", node.id());
+            json.writeStringField("address", node.address());
+            json.writeStringField("role", report.map(ClusterStatus.Report::role).orElse("UNREACHABLE"));
+            Answers.writeNumber(json, "term", report.map(ClusterStatus.Report::term));
+            Answers.writeNumber(
+                    json,
+                    "leader",
+                    report.map(ClusterStatus.Report::leader)
+                            .filter(id -> id >= 0)
+                            .map(Integer::longValue));
+            Answers.writeNumber(json, "leaseLeftMillis", report.flatMap(ClusterAnswers::lease));
+            Answers.writeNumber(json, "lastIndex", report.map(ClusterStatus.Report::lastIndex));
+            Answers.writeNumber(json, "commitIndex", report.map(ClusterStatus.Report::commitIndex));
+            writeTiming(json, report.flatMap(ClusterStatus.Report::timing));
+            String error = report.map(ClusterStatus.Report::trouble).orElse(node.error());
+            json.writeStringField("error", error.isEmpty() ? null : error);
+            writeNumbers(json, report.map(ClusterStatus.Report::numbers).orElse(Map.of()));
+            json.writeStringField(
+                    "version", report.flatMap(ClusterStatus.Report::version).orElse(null));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Older nodes state only the name, which the field {@code cluster} has. */
+    private static void writeIdentities(JsonGenerator json, ClusterStatus status) throws IOException {
+        if (status.addressesByCluster().keySet().stream().allMatch(status.cluster()::equals)) {
+            return;
+        }
+        json.writeObjectFieldStart("identities");
+        for (Map.Entry<String, List<String>> each : status.addressesByCluster().entrySet()) {
+            json.writeFieldName(each.getKey());
+            json.writeArray(
+                    each.getValue().toArray(String[]::new), 0, each.getValue().size());
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeNumbers(JsonGenerator json, Map<String, Long> numbers) throws IOException {
+        if (!numbers.isEmpty()) {
+            json.writeObjectFieldStart("numbers");
+            for (Map.Entry<String, Long> number : numbers.entrySet()) {
+                json.writeNumberField(number.getKey(), number.getValue());
+            }
+            json.writeEndObject();
+        }
+    }
+
+    private static void writeTiming(JsonGenerator json, Optional<ClusterStatus.Timing> timing) throws IOException {
+        if (timing.isEmpty()) {
+            json.writeNullField("timing");
+            return;
+        }
+        json.writeObjectFieldStart("timing");
+        json.writeNumberField("heartbeatMillis", timing.get().heartbeatMillis());
+        json.writeNumberField("leaseMillis", timing.get().leaseMillis());
+        json.writeNumberField("electionTimeoutMinMillis", timing.get().electionTimeoutMinMillis());
+        json.writeNumberField("electionTimeoutMaxMillis", timing.get().electionTimeoutMaxMillis());
+        json.writeEndObject();
+    }
+
+    /** What keys and values take of a node's memory, and may take; older nodes don't tell the latter. */
+    private static String memory(Map<String, Long> numbers) {
+        Long used = numbers.get("dataBytes");
+        Long max = numbers.get("dataBytesMax");
+        return used == null || max == null ? "-" : (used >> 20) + " of " + (max >> 20);
+    }
+
+    private static String timing(ClusterStatus.Timing timing) {
+        return timing.heartbeatMillis() + " / " + timing.leaseMillis() + " / " + timing.electionTimeoutMinMillis()
+                + ".." + timing.electionTimeoutMaxMillis();
+    }
+
+    private static Optional<Long> lease(ClusterStatus.Report report) {
+        return report.leaseLeftMillis() < 0 ? Optional.empty() : Optional.of(report.leaseLeftMillis());
+    }
+
+    private static void printTable(PrintWriter out, ClusterStatus status) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(COLUMNS);
+        for (ClusterStatus.Node node : status.nodes()) {
+            String id = node.id().isPresent() ? String.valueOf(node.id().getAsInt()) : "?";
+            rows.add(node.report()
+                    .map(report -> List.of(
+                            id,
+                            node.address(),
+                            report.role(),
+                            String.valueOf(report.term()),
+                            report.leader() < 0 ? "-" : String.valueOf(report.leader()),
+                            lease(report).map(millis -> millis + " ms").orElse("-"),
+                            report.timing().map(ClusterAnswers::timing).orElse("-"),
+                            String.valueOf(report.lastIndex()),
+                            String.valueOf(report.commitIndex()),
+                            memory(report.numbers()),
+                            report.version().orElse(report.numbers().isEmpty() ? "-" : "<0.2.0"),
+                            Objects.toString(report.numbers().get("format"), "-"),
+                            report.trouble()))
+                    .orElseGet(() -> List.of(
+                            id,
+                            node.address(),
+                            "UNREACHABLE",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            "-",
+                            node.error())));
+        }
+        if (!status.cluster().isEmpty()) {
+            out.println("cluster " + status.cluster());
+        }
+        Answers.printRows(out, rows);
+        SecurityStatus.lines(status, Instant.now()).forEach(out::println);
+    }
+}

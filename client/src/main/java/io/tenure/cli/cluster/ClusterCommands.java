@@ -1,0 +1,259 @@
+package io.tenure.cli.cluster;
+
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Context;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Format;
+import io.tenure.cli.common.Subcommand;
+import io.tenure.client.ClientOptions;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.DeniedException;
+import io.tenure.client.InvalidRequestException;
+import io.tenure.client.NotDoneException;
+import io.tenure.client.TenureClient;
+import io.tenure.client.TransferResult;
+import io.tenure.client.members.ConsistencyReport;
+import io.tenure.client.members.Member;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands that inspect or operate the cluster. */
+public final class ClusterCommands {
+    private ClusterCommands() {}
+
+    private static void requireOneCluster(ClusterStatus status) {
+        Optional<String> conflict = Diagnosis.ofSeveralClusters(status);
+        if (conflict.isPresent()) {
+            throw new NotDoneException(conflict.get());
+        }
+    }
+
+    /** A secured node sends its metrics only to a monitor. */
+    private static boolean lacksMonitorRole(Context kv, ClusterStatus status) {
+        return kv.client().credentials().ca().isPresent()
+                && status.nodes().stream()
+                        .flatMap(node -> node.report().stream())
+                        .anyMatch(report -> report.numbers().isEmpty());
+    }
+
+    @Command(
+            name = "health",
+            description = {
+                "Check that the cluster can serve a linearizable read.",
+                "The exit code is 0 if a leader confirms the read with a majority within the timeout, and 2 otherwise."
+                        + " It is also 2 if the addresses lead to different clusters. The check writes nothing."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv health", "  kv health --timeout 60s && ./start-app.sh"})
+    public static final class Health extends Subcommand {
+        /** Enough for a TLS handshake with a distant region. A dead host delays the result by no more than this. */
+        private static final Duration LOOK_MAX = Duration.ofMillis(1500);
+
+        @Override
+        public Integer call() {
+            int leader;
+            try {
+                leader = kv.client().confirmLeader();
+            } catch (DeniedException e) {
+                if (kv.format() == Format.JSON) {
+                    ClusterAnswers.printUnhealthyAsJson(kv.out(), e.getMessage());
+                }
+                throw e;
+            } catch (NotDoneException e) {
+                Optional<String> cause = look().flatMap(status ->
+                        Diagnosis.ofSeveralClusters(status).or(() -> Diagnosis.ofMissingLeader(status)));
+                return unhealthy(cause.orElse(e.getMessage().replaceFirst("^not done: ", "")));
+            }
+            Optional<ClusterStatus> status = look();
+            Optional<String> conflict = status.flatMap(Diagnosis::ofSeveralClusters);
+            if (conflict.isPresent()) {
+                return unhealthy(conflict.get());
+            }
+            ClusterAnswers.printHealthy(kv.out(), kv.format(), leader);
+            status.map(CheckStatus::warnings)
+                    .orElse(List.of())
+                    .forEach(line -> kv.err().println("kv: " + line));
+            return ExitCode.DONE;
+        }
+
+        /** Asks all addresses with a new client, because one that has been served ignores other clusters. */
+        private Optional<ClusterStatus> look() {
+            ClientOptions options = kv.client().options();
+            try (TenureClient fresh = kv.client()
+                    .connectAnother(options.withTimeout(Collections.min(List.of(options.timeout(), LOOK_MAX))))) {
+                ClusterStatus status = fresh.status();
+                kv.printWarningsOf(fresh);
+                return Optional.of(status);
+            } catch (NotDoneException | DeniedException e) {
+                kv.printError("warning: the status of the nodes is unknown: " + e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private int unhealthy(String cause) {
+            if (kv.format() == Format.JSON) {
+                ClusterAnswers.printUnhealthyAsJson(kv.out(), "not done: " + cause);
+            }
+            kv.printError("the cluster is unhealthy: " + cause);
+            return ExitCode.NOT_DONE;
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show the role, term and log position of each node.",
+                "The exit code is 0 if at least one member responds, and all that respond belong to one cluster. To test"
+                        + " whether the cluster can serve requests, use 'kv health'."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv status", "  kv status -o json"})
+    public static final class Status extends Subcommand {
+        @Override
+        public Integer call() {
+            ClusterStatus status = kv.client().status();
+            ClusterAnswers.printStatus(kv.out(), kv.format(), status);
+            requireOneCluster(status);
+            if (kv.format() == Format.TEXT) {
+                for (String identity : status.addressesByCluster().keySet()) {
+                    if (!identity.equals(status.cluster())) {
+                        kv.out().println("identity, for --cluster-id: " + identity);
+                    }
+                }
+                CheckStatus.lines(status).forEach(kv.out()::println);
+                Diagnosis.ofMissingLeader(status).ifPresent(kv.out()::println);
+            }
+            if (kv.format() == Format.TEXT && lacksMonitorRole(kv, status)) {
+                kv.out().println("memory, versions and certificate expiry are shown only to the monitor role");
+            }
+            List<ClusterStatus.Report> reports = status.nodes().stream()
+                    .flatMap(node -> node.report().stream())
+                    .toList();
+            if (reports.stream().anyMatch(report -> !report.role().equals(ClusterStatus.Report.REMOVED))) {
+                return ExitCode.DONE;
+            }
+            kv.printError(
+                    reports.isEmpty()
+                            ? "no node responded"
+                            : "only nodes that were removed from the cluster responded");
+            return ExitCode.NOT_DONE;
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Check that all members have the same data.",
+                "Each member hashes its keys, values and users at the same log index, while reads and writes continue."
+                        + " The exit code is 0 if all members are equal, 6 if any differs, and 2 if some could not be"
+                        + " checked. It needs the admin role."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv check", "  kv check -o json"})
+    public static final class Check extends Subcommand {
+        @Override
+        public Integer call() {
+            ConsistencyReport report = kv.client().checkConsistency();
+            if (kv.format() == Format.JSON) {
+                Answers.printJson(kv.out(), json -> CheckTable.write(json, report));
+            } else {
+                Answers.printRows(kv.out(), CheckTable.rows(report));
+            }
+            if (report.state() != ConsistencyReport.State.EQUAL) {
+                kv.printError(CheckTable.summary(report));
+                return report.state() == ConsistencyReport.State.DIFFERENT ? ExitCode.DIFFERENT : ExitCode.NOT_DONE;
+            }
+            if (kv.format() == Format.TEXT) {
+                kv.out().println(CheckTable.summary(report));
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            name = "slow",
+            description = {
+                "Show the slowest recent writes and where they spent time.",
+                "Times are in milliseconds, measured on the node that was the leader."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = "  kv slow")
+    public static final class Slow extends Subcommand {
+        @Override
+        public Integer call() {
+            // Both requests run in parallel, because an unresponsive node costs each of them the whole timeout.
+            CompletableFuture<List<String>> missing = kv.client().statusAsync().handle(SlowTable::missing);
+            SlowTable.print(kv.out(), kv.format(), kv.client().slowWrites());
+            missing.join().forEach(kv.err()::println);
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            name = "placement",
+            description = {
+                "Estimate the clients' latency with each node as leader.",
+                "The estimates cover network latency only, from round-trip times that the leader has collected."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = "  kv placement")
+    public static final class Placement extends Subcommand {
+        @Override
+        public Integer call() {
+            ClusterStatus status = kv.client().status();
+            requireOneCluster(status);
+            if (status.placement().isEmpty() && lacksMonitorRole(kv, status)) {
+                kv.err().println("kv: denied: the estimates need the monitor role");
+                return ExitCode.DENIED;
+            }
+            if (status.placement().isEmpty()) {
+                kv.printError("not done: no leader responded with latency measurements"
+                        + Diagnosis.ofMissingLeader(status)
+                                .map(cause -> "; " + cause)
+                                .orElse(""));
+                return ExitCode.NOT_DONE;
+            }
+            PlacementTable.print(kv.out(), kv.format(), status, members());
+            return ExitCode.DONE;
+        }
+
+        /** A leader of version 0.1.0 cannot list members, and has no read leases to report. */
+        private List<Member> members() {
+            try {
+                return kv.client().members();
+            } catch (InvalidRequestException e) {
+                return List.of();
+            }
+        }
+    }
+
+    @Command(
+            name = "transfer",
+            description = {
+                "Transfer leadership to another node.",
+                "Other clients wait for a few round trips and see no error."
+            },
+            footerHeading = Subcommand.EXAMPLES,
+            footer = {"  kv transfer", "  kv transfer 2"})
+    public static final class Transfer extends Subcommand {
+        @Parameters(
+                paramLabel = "NODE",
+                arity = "0..1",
+                description = "ID of the new leader (default: the most up-to-date follower).")
+        private Integer node;
+
+        @Override
+        public Integer call() {
+            TransferResult result =
+                    node == null ? kv.client().transfer() : kv.client().transfer(node);
+            kv.recordWrite(true);
+            ClusterAnswers.printTransfer(kv.out(), kv.format(), result);
+            return ExitCode.DONE;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.tenure.cli.cluster;
+
+import io.tenure.client.ClusterStatus;
+import io.tenure.protocol.ClusterIdentity;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Explains why a cluster cannot serve, and what to do next. */
+public final class Diagnosis {
+    private Diagnosis() {}
+
+    /** Empty unless the nodes belong to several clusters. */
+    public static Optional<String> ofSeveralClusters(ClusterStatus status) {
+        return status.addressesByCluster().size() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        ClusterIdentity.describeConflict(status.addressesByCluster())
+                                + ". Stop the nodes of the wrong cluster, remove their addresses, or pin the right one with --cluster-id");
+    }
+
+    /** Empty if a node leads, or if the status shows no members. */
+    public static Optional<String> ofMissingLeader(ClusterStatus status) {
+        if (status.leader().isPresent() || status.voters().isEmpty()) {
+            return Optional.empty();
+        }
+        List<ClusterStatus.Node> missing = missingVoters(status);
+        int voters = status.voters().size();
+        int available = voters - missing.size();
+        if (available > voters / 2) {
+            return Optional.of("no leader responds, although " + available + " of " + voters + " voters do"
+                    + (missing.isEmpty() ? "" : ": " + describe(missing))
+                    + ". If this lasts, check the logs of the nodes, and the network between them and to this client");
+        }
+        boolean isAnyDown = missing.stream().anyMatch(node -> node.report().isEmpty());
+        return Optional.of("no majority: " + available + " of " + voters + " voters " + (available == 1 ? "is" : "are")
+                + " available, and " + (voters / 2 + 1) + " are needed: " + describe(missing)
+                + (isAnyDown ? ". Start the nodes that are down, or repair the network" : "")
+                + ". If the majority is lost for good, see 'tenure recover' in docs/backup.md");
+    }
+
+    private static List<ClusterStatus.Node> missingVoters(ClusterStatus status) {
+        return status.nodes().stream()
+                .filter(node -> status.voters().contains(node.id().orElse(-1)))
+                .filter(node -> node.report().map(Diagnosis::cannotVote).orElse(true))
+                .toList();
+    }
+
+    private static boolean cannotVote(ClusterStatus.Report report) {
+        return report.numbers().getOrDefault("rejoining", 0L) > 0
+                || report.numbers().getOrDefault("refused", 0L) > 0;
+    }
+
+    private static String describe(List<ClusterStatus.Node> nodes) {
+        return nodes.stream()
+                .map(node -> "node " + node.id().orElseThrow() + " at " + node.address()
+                        + node.report()
+                                .map(report -> " cannot vote (" + report.trouble() + ")")
+                                .orElse(" is unreachable (" + node.error() + ")"))
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,149 @@
+package io.tenure.cli.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Format;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.ClusterStatus.Outlook;
+import io.tenure.client.ClusterStatus.Placement;
+import io.tenure.client.ClusterStatus.Waits;
+import io.tenure.client.members.Member;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/** What each node would be like as leader, for people or for programs. */
+final class PlacementTable {
+    private static final List<String> COLUMNS =
+            List.of("NODE", "REGION", "READ MS", "P99", "WRITE MS", "P99", "RANK", "");
+    private static final List<String> READ_LEASE_COLUMNS =
+            List.of("NODE", "READ LEASE", "ITS READS GAIN MS", "ALL WRITES LOSE MS");
+    private static final double MICROS_PER_MILLI = 1000;
+
+    private PlacementTable() {}
+
+    static void print(PrintWriter out, Format format, ClusterStatus status, List<Member> members) {
+        List<Member> estimated = members.stream()
+                .filter(member -> member.readLeaseEffect().isPresent())
+                .toList();
+        Placement placement = status.placement().orElseThrow();
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> {
+                write(json, status.leader(), placement);
+                writeReadLeases(json, estimated);
+            });
+            return;
+        }
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(COLUMNS);
+        for (Outlook each : placement.outlooks()) {
+            rows.add(List.of(
+                    String.valueOf(each.node()),
+                    each.region().isEmpty() ? "-" : each.region(),
+                    millis(each, Waits::readMeanMicros),
+                    millis(each, Waits::readP99Micros),
+                    millis(each, Waits::writeMeanMicros),
+                    millis(each, Waits::writeP99Micros),
+                    String.valueOf(each.rank()),
+                    remark(each, status.leader(), placement.fastest())));
+        }
+        Answers.printRows(out, rows);
+        out.println(
+                placement.reads() + placement.writes() > 0
+                        ? "based on " + placement.reads() + " recent reads and " + placement.writes() + " recent writes"
+                        : "no client has reported its latencies yet; assuming equal load near each node");
+        if (estimated.size() > 1) {
+            out.println();
+            Answers.printRows(
+                    out,
+                    Stream.concat(
+                                    Stream.of(READ_LEASE_COLUMNS),
+                                    estimated.stream().map(PlacementTable::readLeaseRow))
+                            .toList());
+        }
+    }
+
+    private static List<String> readLeaseRow(Member member) {
+        Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
+        return List.of(
+                String.valueOf(member.id()),
+                member.readLease() ? "on" : "off",
+                String.format(Locale.ROOT, "%.1f", millis(effect.readGain())),
+                String.format(Locale.ROOT, "%.1f", millis(effect.writeCost())));
+    }
+
+    private static double millis(Duration time) {
+        return TimeUnit.MICROSECONDS.convert(time) / MICROS_PER_MILLI;
+    }
+
+    private static void writeReadLeases(JsonGenerator json, List<Member> members) throws IOException {
+        json.writeArrayFieldStart("readLeases");
+        for (Member member : members) {
+            Member.ReadLeaseEffect effect = member.readLeaseEffect().orElseThrow();
+            json.writeStartObject();
+            json.writeNumberField("id", member.id());
+            json.writeBooleanField("on", member.readLease());
+            json.writeNumberField("readGainMillis", millis(effect.readGain()));
+            json.writeNumberField("writeCostMillis", millis(effect.writeCost()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static String remark(Outlook each, OptionalInt leader, OptionalInt fastest) {
+        List<String> remarks = new ArrayList<>();
+        if (leader.equals(OptionalInt.of(each.node()))) {
+            remarks.add("leader");
+        } else if (!each.fit()) {
+            remarks.add("cannot become leader now");
+        }
+        if (fastest.equals(OptionalInt.of(each.node()))) {
+            remarks.add("fastest");
+        }
+        return String.join(", ", remarks);
+    }
+
+    private static String millis(Outlook outlook, ToLongFunction<Waits> which) {
+        return outlook.waits()
+                .map(waits -> String.format(Locale.ROOT, "%.1f", which.applyAsLong(waits) / MICROS_PER_MILLI))
+                .orElse("-");
+    }
+
+    private static void write(JsonGenerator json, OptionalInt leader, Placement placement) throws IOException {
+        Answers.writeId(json, "leader", leader);
+        Answers.writeId(json, "fastest", placement.fastest());
+        json.writeNumberField("reads", placement.reads());
+        json.writeNumberField("writes", placement.writes());
+        json.writeArrayFieldStart("nodes");
+        for (Outlook each : placement.outlooks()) {
+            json.writeStartObject();
+            json.writeNumberField("id", each.node());
+            json.writeStringField("region", each.region().isEmpty() ? null : each.region());
+            json.writeNumberField("rank", each.rank());
+            json.writeBooleanField("fit", each.fit());
+            writeMillis(json, "readMeanMillis", each.waits(), Waits::readMeanMicros);
+            writeMillis(json, "readP99Millis", each.waits(), Waits::readP99Micros);
+            writeMillis(json, "writeMeanMillis", each.waits(), Waits::writeMeanMicros);
+            writeMillis(json, "writeP99Millis", each.waits(), Waits::writeP99Micros);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeMillis(JsonGenerator json, String name, Optional<Waits> waits, ToLongFunction<Waits> which)
+            throws IOException {
+        if (waits.isPresent()) {
+            json.writeNumberField(name, which.applyAsLong(waits.get()) / MICROS_PER_MILLI);
+        } else {
+            json.writeNullField(name);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.tenure.cli.cluster;
+
+import io.tenure.client.ClusterStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+
+/** The lines of {@code kv status} about TLS. A cluster without security has none. */
+public final class SecurityStatus {
+    private static final List<String> STAGES = List.of("off", "accept", "connect", "require");
+    private static final long STAGE_REQUIRE = 3;
+    private static final Duration SOON = Duration.ofDays(30);
+
+    private SecurityStatus() {}
+
+    /** Returns the lines, with the remaining validity of certificates as of {@code now}. */
+    public static List<String> lines(ClusterStatus status, Instant now) {
+        SortedMap<Integer, Long> stages = numbers(status, "securityStage");
+        if (stages.values().stream().allMatch(stage -> stage == 0)) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add("security stage: " + byNode(stages, SecurityStatus::stageName));
+        SortedMap<Integer, Long> plaintext = numbers(status, "plaintextConnections");
+        plaintext.keySet().removeIf(node -> stages.get(node) == 0); // Such a node does not count them.
+        long total = plaintext.values().stream().mapToLong(Long::longValue).sum();
+        if (total > 0 || stages.containsValue(1L) || stages.containsValue(2L)) {
+            lines.add("plaintext connections: " + byNode(plaintext, Long::toString));
+        }
+        addExpiry(lines, "node certificate", numbers(status, "certificateExpiresSeconds"), now);
+        addExpiry(lines, "CA certificate", numbers(status, "caExpiresSeconds"), now);
+        return lines;
+    }
+
+    /** Returns the metric of each node that has sent metrics, or 0 if this one is not among them. */
+    private static SortedMap<Integer, Long> numbers(ClusterStatus status, String name) {
+        SortedMap<Integer, Long> byNode = new TreeMap<>();
+        for (ClusterStatus.Node node : status.nodes()) {
+            node.report()
+                    .filter(report -> !report.numbers().isEmpty())
+                    .ifPresent(report ->
+                            byNode.put(node.id().orElseThrow(), report.numbers().getOrDefault(name, 0L)));
+        }
+        return byNode;
+    }
+
+    private static String stageName(long stage) {
+        return stage >= 0 && stage <= STAGE_REQUIRE ? STAGES.get((int) stage) : Long.toString(stage);
+    }
+
+    private static String byNode(SortedMap<Integer, Long> values, LongFunction<String> text) {
+        if (values.values().stream().distinct().count() == 1) {
+            return text.apply(values.get(values.firstKey()))
+                    + (values.size() == 1 ? " on node " : " on nodes ")
+                    + values.keySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
+        }
+        return values.entrySet().stream()
+                .map(each -> text.apply(each.getValue()) + " on node " + each.getKey())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void addExpiry(List<String> lines, String what, SortedMap<Integer, Long> seconds, Instant now) {
+        seconds.entrySet().stream()
+                .filter(each -> each.getValue() > 0)
+                .min(Map.Entry.comparingByValue())
+                .ifPresent(first -> {
+                    Instant expiry = Instant.ofEpochSecond(first.getValue());
+                    Duration left = Duration.between(now, expiry);
+                    String days = left.toDays() == 1 ? "1 day" : left.toDays() + " days";
+                    String remark = left.isNegative()
+                            ? "EXPIRED"
+                            : "in " + days + (left.compareTo(SOON) < 0 ? "; RENEW IT SOON" : "");
+                    lines.add("first " + what + " to expire: " + LocalDate.ofInstant(expiry, ZoneOffset.UTC)
+                            + " on node " + first.getKey() + " (" + remark + ")");
+                });
+    }
+}

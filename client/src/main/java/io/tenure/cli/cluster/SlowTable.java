@@ -1,0 +1,91 @@
+package io.tenure.cli.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Format;
+import io.tenure.client.ClusterStatus;
+import io.tenure.client.SlowWrite;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Where the time of the slowest writes went, for people or for programs. */
+final class SlowTable {
+    private static final List<String> COLUMNS =
+            List.of("AGO", "LEADER", "INDEX", "TOTAL MS", "QUEUE", "COMMIT", "APPLY", "OWN DISK", "WAITED FOR");
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private SlowTable() {}
+
+    static void print(PrintWriter out, Format format, List<SlowWrite> writes) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> write(json, writes));
+        } else if (writes.isEmpty()) {
+            out.println("the responding nodes have recorded no writes since they started");
+        } else {
+            Answers.printRows(
+                    out,
+                    Stream.concat(Stream.of(COLUMNS), writes.stream().map(SlowTable::row))
+                            .toList());
+        }
+    }
+
+    /** Lines that tell whose writes the table lacks: without those of a former leader it may look healthy. */
+    static List<String> missing(ClusterStatus status, Throwable failure) {
+        if (failure != null) {
+            return List.of("kv: the writes of some nodes may be missing from this list: " + failure.getMessage());
+        }
+        return status.nodes().stream()
+                .filter(node -> node.report().isEmpty())
+                .map(node -> "kv: the writes of "
+                        + (node.id().isPresent() ? "node " + node.id().getAsInt() : node.address())
+                        + " are missing from this list: " + node.error())
+                .toList();
+    }
+
+    private static List<String> row(SlowWrite write) {
+        return List.of(
+                write.age().toSeconds() + " s",
+                String.valueOf(write.node()),
+                String.valueOf(write.index()),
+                text(write.total()),
+                text(write.queue()),
+                text(write.commit()),
+                text(write.apply()),
+                write.ownForce().map(SlowTable::text).orElse("later"),
+                "node " + write.closedBy());
+    }
+
+    private static String text(Duration time) {
+        return String.format(Locale.ROOT, "%.2f", millis(time));
+    }
+
+    private static double millis(Duration time) {
+        return time.toNanos() / NANOS_PER_MILLI;
+    }
+
+    private static void write(JsonGenerator json, List<SlowWrite> writes) throws IOException {
+        json.writeArrayFieldStart("writes");
+        for (SlowWrite write : writes) {
+            json.writeStartObject();
+            json.writeNumberField("leader", write.node());
+            json.writeNumberField("ageMillis", write.age().toMillis());
+            json.writeNumberField("index", write.index());
+            json.writeNumberField("totalMillis", millis(write.total()));
+            json.writeNumberField("queueMillis", millis(write.queue()));
+            json.writeNumberField("commitMillis", millis(write.commit()));
+            json.writeNumberField("applyMillis", millis(write.apply()));
+            if (write.ownForce().isPresent()) {
+                json.writeNumberField("ownForceMillis", millis(write.ownForce().get()));
+            } else {
+                json.writeNullField("ownForceMillis");
+            }
+            json.writeNumberField("closedBy", write.closedBy());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+}

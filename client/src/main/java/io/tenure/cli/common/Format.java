@@ -1,0 +1,7 @@
+package io.tenure.cli.common;
+
+/** How results are printed. */
+public enum Format {
+    TEXT,
+    JSON
+}

@@ -1,0 +1,52 @@
+package io.tenure.cli.keys;
+
+import io.tenure.client.RequestId;
+import io.tenure.client.TenureClient;
+import io.tenure.client.Transaction;
+import io.tenure.client.WriteResult;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Sends a write, or retries one whose outcome was unknown under its original request ID. */
+public final class AskOption {
+    private static final Pattern NAME = Pattern.compile("[1-9]\\d{0,17}\\.\\d{1,18}\\.[1-9]\\d{0,17}");
+
+    @Option(
+            names = "--ask",
+            paramLabel = "REQUEST_ID",
+            description =
+                    "Retry a write whose outcome was unknown. Repeat the command with the request ID that it printed;"
+                            + " the write is applied at most once.")
+    private String name;
+
+    public static String advice(RequestId id) {
+        return "to retry without applying the write twice, repeat the command with --ask " + id.session() + '.'
+                + id.birthIndex() + '.' + id.number();
+    }
+
+    WriteResult set(TenureClient client, String key, String value) throws IOException {
+        if (name == null) {
+            return client.set(key, value);
+        }
+        long[] parts = parts();
+        return client.ask(new RequestId(parts[0], parts[1], parts[2], key, value));
+    }
+
+    WriteResult execute(TenureClient client, Transaction transaction) throws IOException {
+        if (name == null) {
+            return client.execute(transaction);
+        }
+        long[] parts = parts();
+        return client.ask(new RequestId(parts[0], parts[1], parts[2], transaction));
+    }
+
+    private long[] parts() throws IOException {
+        if (!NAME.matcher(name).matches()) {
+            throw new IOException("'" + name
+                    + "' is not a request ID; --ask needs the three numbers that kv printed, such as 4294967297.1.1");
+        }
+        return Stream.of(name.split("\\.")).mapToLong(Long::parseLong).toArray();
+    }
+}

@@ -1,0 +1,257 @@
+package io.tenure.cli.keys;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.Format;
+import io.tenure.client.Conflict;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.ReadResult;
+import io.tenure.client.StepResult;
+import io.tenure.client.Versioned;
+import io.tenure.client.WriteResult;
+import io.tenure.protocol.OneLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Prints what came of transactions, and keys with their revisions. As text each result is a line; JSON is one object on one line. */
+public record KeyAnswers(PrintWriter out, PrintWriter err, Format format, Spelling spelling) {
+    private static final int QUOTED_CHARS_MAX = 200;
+
+    /** With {@code printsSteps} there is a line of text for each step, else one for all. */
+    void print(TypedTransaction typed, WriteResult result, boolean printsSteps) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> write(json, typed, result));
+        } else if (!result.held()) {
+            err.println("kv: condition failed: "
+                    + result.conflict()
+                            .map(conflict -> explain(typed, conflict))
+                            .orElse("nothing was changed, and the cluster no longer knows which condition failed"));
+        } else if (!printsSteps || typed.named.isEmpty()) {
+            out.println("OK");
+        } else if (result.steps().isEmpty()) {
+            err.println("kv: done" + (result.changed() ? " at revision " + result.revision() : "")
+                    + "; the first response was lost, so the results of the steps are not available");
+        } else {
+            for (int i = 0; i < typed.named.size(); i++) {
+                out.println(line(typed.named.get(i), result.steps().get(i)));
+            }
+        }
+    }
+
+    /** Prints the only value of a command, so its line breaks need no escapes. */
+    void printAlone(String key, Versioned found) {
+        if (format == Format.JSON) {
+            print(key, found);
+        } else {
+            out.println(text(key, found.bytes().orElse(new byte[0])));
+        }
+    }
+
+    /** Prints JSON that has the value in Base64 even if it is text. */
+    void printRawJson(String key, Versioned found) {
+        Answers.printJson(out, json -> write(json, key, found, true));
+    }
+
+    void print(String key, Versioned found) {
+        if (format == Format.JSON) {
+            Answers.printJson(out, json -> write(json, key, found));
+        } else {
+            out.println(line(key, found));
+        }
+    }
+
+    void print(List<String> keys, List<Versioned> found) {
+        if (format == Format.TEXT) {
+            for (int i = 0; i < keys.size(); i++) {
+                print(keys.get(i), found.get(i));
+            }
+            return;
+        }
+        Answers.printJson(out, json -> {
+            json.writeArrayFieldStart("keys");
+            for (int i = 0; i < keys.size(); i++) {
+                json.writeStartObject();
+                write(json, keys.get(i), found.get(i));
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private String line(TypedTransaction.Named step, StepResult result) {
+        return switch (step.verb()) {
+            case "get" -> line(step.key(), result.previous().orElseThrow());
+            case "delete" -> result.changed() ? "1" : "0";
+            case "add", "append" -> Long.toString(result.number());
+            default -> "OK";
+        };
+    }
+
+    private String line(String key, Versioned found) {
+        return oneLine(key, text(key, found.bytes().orElse(new byte[0])));
+    }
+
+    /** Escapes a value that has control characters, so that a script does not take a part of it for the next result. */
+    String oneLine(String key, String value) {
+        if (value.chars().noneMatch(Character::isISOControl)) {
+            return value;
+        }
+        err.println(
+                "kv: the value of " + quote(key) + " has control characters, and is printed with escapes such as \\n");
+        return spelling.field(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String text(String key, byte[] bytes) {
+        Optional<String> printed = spelling.printed(bytes);
+        if (printed.isEmpty()) {
+            err.println("kv: the value of " + quote(key) + " is not UTF-8, and is printed as hex digits");
+        }
+        return printed.orElseGet(() -> HexFormat.of().formatHex(bytes));
+    }
+
+    private String explain(TypedTransaction typed, Conflict conflict) {
+        Versioned found = conflict.found();
+        String state = found.bytes()
+                .map(bytes -> " has revision " + found.revision() + " and "
+                        + spelling.printed(bytes)
+                                .map(value -> "value " + quote(value))
+                                .orElse("a value that is not UTF-8"))
+                .orElse(" is absent");
+        boolean isOfSum = conflict.position() >= typed.conditionKeys.size();
+        return (isOfSum ? "the value and the sum must be 64-bit decimal integers, such as 7 or -12; " : "")
+                + quote(keyOf(typed, conflict))
+                + state;
+    }
+
+    private static String keyOf(TypedTransaction typed, Conflict conflict) {
+        int step = conflict.position() - typed.conditionKeys.size();
+        return step < 0
+                ? typed.conditionKeys.get(conflict.position())
+                : typed.named.get(step).key();
+    }
+
+    static void printWritten(PrintWriter out, Format format, String key, WriteResult result) {
+        if (format == Format.TEXT) {
+            out.println("OK");
+            return;
+        }
+        Answers.printJson(out, json -> {
+            json.writeStringField("key", key);
+            json.writeStringField("outcome", "done");
+            json.writeNumberField("node", result.node());
+            json.writeNumberField("term", result.term());
+            json.writeNumberField("index", result.index());
+        });
+    }
+
+    /** Prints a value. {@code withSource} adds the node that responded and the age of its data. */
+    static void printReadAsJson(PrintWriter out, String key, ReadResult result, boolean withSource) {
+        String value = result.value().orElse(null);
+        Answers.printJson(out, json -> {
+            json.writeStringField("key", key);
+            json.writeBooleanField("found", value != null);
+            json.writeStringField("value", value);
+            if (result.revision() > 0) {
+                json.writeNumberField("revision", result.revision());
+            }
+            if (withSource) {
+                json.writeNumberField("node", result.node());
+                json.writeNumberField("index", result.index());
+                Answers.writeNumber(json, "ageMillis", result.age().map(Duration::toMillis));
+            }
+        });
+    }
+
+    public static String quote(String text) {
+        return "'" + OneLine.of(text, QUOTED_CHARS_MAX) + "'";
+    }
+
+    /** Writes the fields of a scanned or watched key. A deletion has a null value; the revision is null before the format upgrade. */
+    void write(JsonGenerator json, KeyEntry entry, boolean withValue) throws IOException {
+        writeTextOrBase64(json, "key", entry.keyBytes());
+        if (entry.isDeleted()) {
+            json.writeNullField("value");
+        } else if (withValue) {
+            writeTextOrBase64(json, "value", entry.valueBytes());
+        }
+        if (entry.revision() == Versioned.NO_REVISION) {
+            json.writeNullField("revision");
+        } else {
+            json.writeNumberField("revision", entry.revision());
+        }
+    }
+
+    private void writeTextOrBase64(JsonGenerator json, String name, byte[] bytes) throws IOException {
+        Optional<String> printed = spelling.printed(bytes);
+        if (printed.isPresent()) {
+            json.writeStringField(name, printed.get());
+        } else {
+            json.writeBinaryField(name + "Base64", bytes);
+        }
+    }
+
+    private void write(JsonGenerator json, TypedTransaction typed, WriteResult result) throws IOException {
+        if (typed.named.size() == 1) {
+            json.writeStringField("key", typed.named.get(0).key());
+        }
+        json.writeStringField("outcome", result.held() ? "done" : "did not hold");
+        json.writeNumberField("node", result.node());
+        json.writeNumberField("term", result.term());
+        json.writeNumberField("index", result.index());
+        json.writeBooleanField("changed", result.changed());
+        if (result.changed()) {
+            json.writeNumberField("revision", result.revision());
+        }
+        if (result.conflict().isPresent()) {
+            Conflict conflict = result.conflict().get();
+            json.writeObjectFieldStart("conflict");
+            json.writeNumberField("position", conflict.position());
+            write(json, keyOf(typed, conflict), conflict.found());
+            json.writeEndObject();
+        }
+        json.writeArrayFieldStart("results");
+        for (int i = 0; i < result.steps().size(); i++) {
+            json.writeStartObject();
+            write(json, typed.named.get(i), result.steps().get(i));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void write(JsonGenerator json, TypedTransaction.Named step, StepResult result) throws IOException {
+        if (result.previous().isPresent()) {
+            write(json, step.key(), result.previous().get());
+            return;
+        }
+        json.writeStringField("key", step.key());
+        json.writeNumberField("revision", result.revision());
+        switch (step.verb()) {
+            case "delete" -> json.writeBooleanField("deleted", result.changed());
+            case "add" -> json.writeNumberField("sum", result.number());
+            case "append" -> json.writeNumberField("length", result.number());
+            default -> {}
+        }
+    }
+
+    private void write(JsonGenerator json, String key, Versioned found) throws IOException {
+        write(json, key, found, false);
+    }
+
+    private void write(JsonGenerator json, String key, Versioned found, boolean isRaw) throws IOException {
+        Optional<String> printed = found.bytes().flatMap(spelling::printed);
+        json.writeStringField("key", key);
+        json.writeBooleanField("found", found.isPresent());
+        json.writeStringField("value", printed.orElse(null));
+        if (found.isPresent() && (isRaw || printed.isEmpty())) {
+            json.writeBinaryField("valueBase64", found.bytes().orElseThrow());
+        }
+        if (found.revision() != Versioned.NO_REVISION) {
+            json.writeNumberField("revision", found.revision());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.tenure.cli.keys;
+
+import io.tenure.command.FileNames;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** An external program with its arguments. */
+final class Program {
+    private static final boolean IS_UNIX = File.separatorChar == '/';
+
+    /** Replaces each argument with what printf makes of it. The dot keeps the shell from dropping final newlines. */
+    private static final String UNESCAPE_AND_RUN =
+            "for _kv_word do _kv_word=$(printf '%b.' \"$_kv_word\"); shift; set -- \"$@\" \"${_kv_word%.}\"; done; exec \"$@\"";
+
+    private final List<String> words;
+
+    private Program(List<String> words) {
+        this.words = words;
+    }
+
+    /**
+     * Checks that the first word names an executable file, so that a typing error is reported before any wait for a lock.
+     *
+     * @throws IOException if it does not
+     */
+    static Program find(List<String> words) throws IOException {
+        String name = words.get(0);
+        String searchPath = System.getenv("PATH");
+        if (name.contains("/")) {
+            Path file = FileNames.path(name);
+            if (!isExecutable(file)) {
+                throw cannotRun(name, Files.exists(file) ? "it is not an executable file" : "no such file", null);
+            }
+        } else if (IS_UNIX
+                && searchPath != null
+                && Stream.of(searchPath.split(":", -1))
+                        .map(directory -> FileNames.path((directory.isEmpty() ? "." : directory) + "/" + name))
+                        .noneMatch(Program::isExecutable)) {
+            throw cannotRun(name, "command not found in PATH", null);
+        }
+        return new Program(words);
+    }
+
+    private static boolean isExecutable(Path file) {
+        return Files.isRegularFile(file) && Files.isExecutable(file);
+    }
+
+    /** Starts the program with the standard streams and the environment of this process, and with these variables added. */
+    Process start(Map<String, String> variables) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(wouldBeAltered() ? throughShell() : words).inheritIO();
+        builder.environment().putAll(variables);
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw cannotRun(words.get(0), (e.getCause() == null ? e : e.getCause()).getMessage(), e);
+        }
+    }
+
+    /** The JVM encodes arguments in the locale's charset, or in its default one. Under cron, that turns all but ASCII into '?'. */
+    private boolean wouldBeAltered() {
+        boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8)
+                && "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+        return IS_UNIX && !isUtf8 && !words.stream().allMatch(StandardCharsets.US_ASCII.newEncoder()::canEncode);
+    }
+
+    private List<String> throughShell() {
+        List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", UNESCAPE_AND_RUN, "kv"));
+        for (String word : words) {
+            StringBuilder escaped = new StringBuilder();
+            for (byte each : word.getBytes(StandardCharsets.UTF_8)) {
+                if (each < 0 || each == '\\') {
+                    escaped.append(String.format(Locale.ROOT, "\\0%03o", each & 0xFF));
+                } else {
+                    escaped.append((char) each);
+                }
+            }
+            line.add(escaped.toString());
+        }
+        return line;
+    }
+
+    private static IOException cannotRun(String name, String reason, IOException cause) {
+        return new IOException("cannot run " + KeyAnswers.quote(name) + ": " + reason, cause);
+    }
+}

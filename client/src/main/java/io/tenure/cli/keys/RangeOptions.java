@@ -1,0 +1,44 @@
+package io.tenure.cli.keys;
+
+import io.tenure.client.KeyRange;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Which keys a command is about. */
+public final class RangeOptions {
+    @Parameters(
+            paramLabel = "PREFIX",
+            arity = "0..1",
+            description = "A literal prefix, without wildcards (default: all keys).")
+    private String prefix;
+
+    @Option(names = "--start", paramLabel = "KEY", description = "Start of a key range, inclusive.")
+    private String start;
+
+    @Option(names = "--before", paramLabel = "KEY", description = "End of a key range, exclusive.")
+    private String before;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Select only this key.")
+    private String key;
+
+    /** Null if none was given. */
+    public String prefix() {
+        return prefix;
+    }
+
+    public KeyRange range(Spelling spelling) throws IOException {
+        boolean hasBound = start != null || before != null;
+        if ((prefix != null && (hasBound || key != null)) || (hasBound && key != null)) {
+            throw new IOException("select keys in only one way: by PREFIX, by --key, or by --start and --before");
+        }
+        if (prefix != null) {
+            return KeyRange.prefix(spelling.bytes(prefix));
+        }
+        if (key != null) {
+            return KeyRange.key(spelling.bytes(key));
+        }
+        byte[] first = spelling.bytes(start == null ? "" : start);
+        return before == null ? KeyRange.from(first) : KeyRange.between(first, spelling.bytes(before));
+    }
+}

@@ -1,0 +1,97 @@
+package io.tenure.cli.keys;
+
+import io.tenure.cli.common.Answers;
+import io.tenure.cli.common.ExitCode;
+import io.tenure.cli.common.Format;
+import io.tenure.cli.common.TimeConverter;
+import io.tenure.client.KeyEntry;
+import io.tenure.client.Page;
+import io.tenure.client.ReadMode;
+import io.tenure.client.Scan;
+import io.tenure.protocol.Limits;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kv scan}. */
+@Command(
+        name = "scan",
+        description = {
+            "Print the keys of a prefix or range in order.",
+            "Each line has a key, a tab and the value. Tabs, newlines, backslashes and bytes that are not text are"
+                    + " escaped as \\t, \\n, \\\\ and \\xHH. With -o json, each line is one object."
+        },
+        footerHeading = KeyCommand.EXAMPLES,
+        footer = {"  kv scan user/", "  kv scan user/ --count", "  kv scan --start a --before n --reverse --limit 10"})
+public final class ScanCommand extends KeyCommand {
+    @Mixin
+    private RangeOptions keys;
+
+    @Mixin
+    private Spelling spelling;
+
+    @Option(names = "--limit", paramLabel = "N", description = "Print at most N keys (default: all).")
+    private Long limit;
+
+    @Option(names = "--reverse", description = "Print the keys in descending order.")
+    private boolean isReverse;
+
+    @Option(names = "--keys-only", description = "Omit the values.")
+    private boolean isKeysOnly;
+
+    @Option(names = "--count", description = "Print only the number of keys.")
+    private boolean isCount;
+
+    @Option(names = "--read", paramLabel = READ_MODES, description = "Read mode; see 'kv help get'.")
+    private ReadMode mode;
+
+    @Option(
+            names = "--max-staleness",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Read from the nearest node if its data is at most this old, such as 2s.")
+    private Duration maxStaleness;
+
+    @Override
+    public Integer call() throws IOException {
+        if (limit != null && limit < 1) {
+            throw new IOException("--limit is " + limit + "; it must be at least 1");
+        }
+        if (isCount && limit != null) {
+            throw new IOException("--count counts all keys of the range; it cannot be combined with --limit");
+        }
+        Scan scan = Scan.of(keys.range(spelling)).withReadOptions(readOptions(mode, maxStaleness));
+        if (isCount) {
+            Answers.printNumber(
+                    kv.out(),
+                    kv.format(),
+                    "count",
+                    kv.client().scan(scan.withLimit(0)).count());
+            return ExitCode.DONE;
+        }
+        scan = isReverse ? scan.reversed() : scan;
+        Optional<Scan> next = Optional.of(isKeysOnly ? scan.keysOnly() : scan);
+        long left = limit == null ? Long.MAX_VALUE : limit;
+        while (left > 0 && next.isPresent() && kv.out().isWritable()) {
+            Page page = kv.client().scan(next.get().withLimit((int) Math.min(left, Limits.KEYS_A_REQUEST_MAX)));
+            page.entries().forEach(this::print);
+            left -= page.entries().size();
+            next = page.next();
+        }
+        return ExitCode.DONE;
+    }
+
+    private void print(KeyEntry entry) {
+        if (kv.format() == Format.JSON) {
+            Answers.printJson(kv.out(), json -> answers(spelling).write(json, entry, !isKeysOnly));
+        } else {
+            kv.out()
+                    .print(spelling.field(entry.keyBytes())
+                            + (isKeysOnly ? "" : '\t' + spelling.field(entry.valueBytes()))
+                            + System.lineSeparator());
+        }
+    }
+}

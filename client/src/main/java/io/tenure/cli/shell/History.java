@@ -1,0 +1,47 @@
+package io.tenure.cli.shell;
+
+import io.tenure.command.FileNames;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** The file that keeps what was typed into a shell, values too: nobody but its owner may read it. */
+public final class History {
+    private static final String NAME = ".kv_history";
+
+    /** The line editor reads the whole file at the start. */
+    public static final int BYTES_MAX = 16 << 20;
+
+    private History() {}
+
+    /** The file in this folder, which is made if need be; null if there is no such folder. */
+    public static Path in(String folder) throws IOException {
+        Path file = FileNames.path(folder + "/" + NAME);
+        if (!Files.isDirectory(FileNames.path(folder))) {
+            return null; // A user without a home, as in many containers.
+        }
+        create(file);
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(file + " is not a regular file");
+        }
+        if (Files.size(file) > BYTES_MAX) {
+            throw new IOException(file + " is larger than " + BYTES_MAX + " bytes; shorten or delete it");
+        }
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view != null) {
+            view.setPermissions(PosixFilePermissions.fromString("rw-------"));
+        }
+        return file;
+    }
+
+    private static void create(Path file) throws IOException {
+        try {
+            Files.createFile(file);
+        } catch (FileAlreadyExistsException e) {
+            // From an earlier shell.
+        }
+    }
+}
