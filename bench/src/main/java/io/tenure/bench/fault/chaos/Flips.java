@@ -1,6 +1,6 @@
 package io.tenure.bench.fault.chaos;
 
-import io.tenure.bench.fault.failover.Judgement;
+import io.tenure.bench.check.Judgement;
 import io.tenure.bench.load.Latencies;
 import io.tenure.bench.load.Load;
 import io.tenure.bench.load.LoadPlan;

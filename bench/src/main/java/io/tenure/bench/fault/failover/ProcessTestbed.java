@@ -1,5 +1,6 @@
 package io.tenure.bench.fault.failover;
 
+import io.tenure.bench.check.Judgement;
 import io.tenure.bench.process.ClusterPlan;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.bench.process.ProcessCluster;

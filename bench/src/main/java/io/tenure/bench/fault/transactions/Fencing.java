@@ -1,5 +1,7 @@
 package io.tenure.bench.fault.transactions;
 
+import io.tenure.bench.check.Version;
+import io.tenure.bench.check.Violations;
 import io.tenure.bench.process.Await;
 import io.tenure.client.ClientOptions;
 import io.tenure.client.KeyRange;

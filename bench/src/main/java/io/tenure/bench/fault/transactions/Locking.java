@@ -1,5 +1,9 @@
 package io.tenure.bench.fault.transactions;
 
+import io.tenure.bench.check.Exchange;
+import io.tenure.bench.check.Request;
+import io.tenure.bench.check.Version;
+import io.tenure.bench.check.Violations;
 import io.tenure.bench.process.Await;
 import io.tenure.client.TenureClient;
 import java.time.Duration;

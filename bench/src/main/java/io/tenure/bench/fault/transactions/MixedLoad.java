@@ -1,6 +1,8 @@
 package io.tenure.bench.fault.transactions;
 
-import io.tenure.bench.fault.failover.Judgement;
+import io.tenure.bench.check.Judgement;
+import io.tenure.bench.check.Version;
+import io.tenure.bench.check.Violations;
 import io.tenure.bench.process.Await;
 import io.tenure.bench.process.LogArchive;
 import io.tenure.bench.process.LogLine;

@@ -1,0 +1,152 @@
+package io.tenure.bench.fault.security;
+
+import io.tenure.bench.measure.builds.TlsCost;
+import io.tenure.bench.process.ClusterOptions;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.JvmOptions;
+import io.tenure.bench.process.ProcessOptions;
+import io.tenure.client.TenureException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code bench.jar security}. */
+@Command(
+        name = "security",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Checks TLS and tokens on its own cluster.",
+            "migrate: moves a cluster to TLS in three rolling restarts, and then changes its CA, under load. No operation may fail, and the history must be linearizable.",
+            "cost: measures a plaintext cluster and one with TLS and a token in turns. Bulk writes and lease reads must reach 80 %% of plaintext, and the p50 of a single write may be 15 %% longer.",
+            "reconnect: has many clients connect to the leader at once, under light load. The term must not change.",
+            "The exit code is 1 if a check fails, and the data is then kept. It is 2 if the command could not run."
+        },
+        exitCodeOnExecutionException = 2)
+public final class SecurityCommand implements Callable<Integer> {
+    /** Snapshots are frequent, so that restarted nodes receive some over TLS. */
+    private static final List<String> MIGRATION_SETTINGS =
+            List.of("limits: {segmentBytes: 128 KiB}", "snapshots: {everyLogBytes: 256 KiB, keepLogBytes: 256 KiB}");
+
+    private static final int COST_ROUNDS = 11;
+    private static final int RECONNECT_ROUNDS = 5;
+    private static final double STEP_SECONDS = 1;
+
+    private enum Check {
+        MIGRATE("no operation failed, the history is linearizable, and all logs are equal"),
+        COST("TLS with a token meets all three goals"),
+        RECONNECT("all clients connected, the term did not change, and no operation failed");
+
+        private final String success;
+
+        Check(String success) {
+            this.success = success;
+        }
+    }
+
+    @Parameters(paramLabel = "CHECK", description = "migrate, cost or reconnect")
+    private Check check;
+
+    @Option(
+            names = "--old-build",
+            paramLabel = "DIR",
+            description = "migrate: a built checkout of the release to begin with (this build)")
+    private Path oldBuild;
+
+    @Option(names = "--rate", paramLabel = "R", description = "migrate: writes per second (${DEFAULT-VALUE})")
+    private double rate = 1_000;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "cost: seconds of warm-up per cluster (${DEFAULT-VALUE})")
+    private double warmupSeconds = 42;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "reconnect: clients that connect at once (${DEFAULT-VALUE})")
+    private int clients = 500;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "cost: measurements of each figure (" + COST_ROUNDS + "); reconnect: repetitions ("
+                    + RECONNECT_ROUNDS + ")")
+    private Integer rounds;
+
+    @Mixin
+    private ClusterOptions options;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        checkOptions();
+        ClusterPlan plan = switch (check) {
+            case MIGRATE -> options.plan("security", MIGRATION_SETTINGS, JvmOptions.SHORT_LIVED);
+            case COST -> options.plan("security", List.of(), JvmOptions.deployed(2 * options.nodes()));
+            case RECONNECT -> options.plan("security", List.of(), JvmOptions.deployed(options.nodes()));
+        };
+        if (Stream.of("certs", "tls")
+                .anyMatch(name -> Files.exists(plan.folder().resolve(name)))) {
+            throw options.refusal(
+                    plan.folder() + " has the files of an earlier run; name another directory with --data");
+        }
+        List<String> problems;
+        try {
+            problems = run(plan);
+        } catch (IllegalStateException | TenureException | CompletionException e) {
+            problems = List.of(e.getMessage());
+        }
+        if (!problems.isEmpty()) {
+            problems.forEach(problem -> System.out.println("FAILED: " + problem));
+            System.out.println("The data stays in " + plan.folder());
+            return 1;
+        }
+        System.out.println("PASSED: " + check.success + ".");
+        options.tidyUp(plan.folder());
+        return 0;
+    }
+
+    private void checkOptions() {
+        if (!(rate >= 1) || clients < 1 || (rounds != null && rounds < 1) || !(warmupSeconds >= 0)) {
+            throw options.refusal(
+                    "--rate, --clients and --rounds must be at least 1, and --warmup must not be negative");
+        }
+        if (check == Check.MIGRATE && options.nodes() < 3) {
+            throw options.refusal("migrate needs at least 3 nodes, so that a majority is left during each restart");
+        }
+        if (oldBuild != null && check != Check.MIGRATE) {
+            throw options.refusal("only migrate takes --old-build");
+        }
+        if (oldBuild != null && !Files.isRegularFile(oldNodeJar())) {
+            throw options.refusal(oldNodeJar() + " is missing; build that checkout with: mvn package -DskipTests");
+        }
+    }
+
+    private Path oldNodeJar() {
+        return oldBuild.resolve("node/target/node.jar");
+    }
+
+    private List<String> run(ClusterPlan plan) throws IOException, InterruptedException {
+        return switch (check) {
+            case MIGRATE ->
+                Migration.run(
+                        new Migration.Plan(plan, oldBuild == null ? plan.nodeJar() : oldNodeJar(), rate, STEP_SECONDS),
+                        System.out::println);
+            case COST -> {
+                ProcessOptions.warnOfMemory(plan);
+                yield TlsCost.run(plan, warmupSeconds, rounds == null ? COST_ROUNDS : rounds, System.out::println);
+            }
+            case RECONNECT ->
+                Reconnects.run(plan, clients, rounds == null ? RECONNECT_ROUNDS : rounds, System.out::println);
+        };
+    }
+}

@@ -1,0 +1,2 @@
+/** Measures a backup under load, and its restore. */
+package io.tenure.bench.measure.backup;

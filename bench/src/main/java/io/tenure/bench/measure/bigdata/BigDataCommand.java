@@ -1,0 +1,475 @@
+package io.tenure.bench.measure.bigdata;
+
+import io.tenure.bench.load.KeyDistribution;
+import io.tenure.bench.load.Keys;
+import io.tenure.bench.load.Latencies;
+import io.tenure.bench.load.Load;
+import io.tenure.bench.load.LoadPlan;
+import io.tenure.bench.load.LoadReport;
+import io.tenure.bench.load.LoadRun;
+import io.tenure.bench.load.Preload;
+import io.tenure.bench.load.Target;
+import io.tenure.bench.load.TenureTarget;
+import io.tenure.bench.load.Values;
+import io.tenure.bench.load.VaryingSizes;
+import io.tenure.bench.load.Workload;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ClusterOptions;
+import io.tenure.bench.process.ClusterPlan;
+import io.tenure.bench.process.CollectorPauses;
+import io.tenure.bench.process.Footprint;
+import io.tenure.bench.process.HeapAllocation;
+import io.tenure.bench.process.JvmOptions;
+import io.tenure.bench.process.ProcessCluster;
+import io.tenure.bench.process.ProcessOptions;
+import io.tenure.protocol.NamedNumbers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code bench.jar bigdata}. */
+@Command(
+        name = "bigdata",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Starts a cluster of processes of its own, with heaps that fit the data, and fills it at full speed. Then overwrites"
+                    + " at a steady pace, with values of half to one and a half times the size, and tells of elections, pauses of"
+                    + " the garbage collectors, the longest writes, and what snapshots do to latency. Measures the memory of a key,"
+                    + " how long a restart takes, and how long a wiped node takes to come back. At last deletes every"
+                    + " second key and sets as many others.",
+            "Exit code 1 if there was an election, if a write failed, or if snapshots raise the 99th percentile by more than"
+                    + " 50 ms."
+        })
+public final class BigDataCommand implements Callable<Integer> {
+    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    /** A node that cleans lets go of a slab far more often. */
+    private static final Duration CLEANING_STEP = Duration.ofMillis(500);
+
+    private static final int CLIENTS = 4;
+    private static final int OUTSTANDING = 40_000;
+    private static final int OUTSTANDING_OF_FILLING = 256;
+    private static final int OUTSTANDING_OF_SET = 1024;
+    private static final int OUTSTANDING_OF_GET = 64;
+    /** Fewer say nothing of a 99th percentile. */
+    private static final int COMPARED_MIN = 10_000;
+
+    private static final double RAISE_MILLIS_MAX = 50;
+    private static final long MIB = 1 << 20;
+    private static final String KEY_PREFIX = "key-";
+    private static final int KEY_BYTES = 16;
+    /** What a node keeps of a key beside it and its value, and the share of a heap that is for data: what is overwritten during a snapshot needs room, too. */
+    private static final int BESIDE_BYTES = 62;
+
+    private static final double SLACK = 1.2;
+    private static final double DATA_SHARE = 0.5;
+    private static final int HEAP_MIB_MIN = 512;
+    /** What a node sets aside for its log and its sessions, whatever it holds. */
+    private static final int WINDOW_MIB = 128;
+
+    private static final List<String> SETTINGS =
+            List.of("limits: {segmentBytes: 32 MiB}", "snapshots: {everyLogBytes: 32 MiB, keepLogBytes: 32 MiB}");
+    private static final List<String> SETTINGS_WITHOUT_COMPACTION =
+            List.of("limits: {segmentBytes: 32 MiB}", "snapshots: {everyLogBytes: 100 GiB, keepLogBytes: 100 GiB}");
+
+    @Mixin
+    private ClusterOptions cluster;
+
+    @Option(names = "--keys", paramLabel = "N", description = "how many (${DEFAULT-VALUE})")
+    private int keys = 1_000_000;
+
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "length of values (${DEFAULT-VALUE})")
+    private int valueBytes = 100;
+
+    @Option(names = "--seconds", paramLabel = "S", description = "how long to overwrite (${DEFAULT-VALUE})")
+    private int seconds = 60;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "R",
+            description = "writes per second then; 0: half as many as in filling (0)")
+    private double rate;
+
+    @Option(
+            names = "--wiped-rate",
+            paramLabel = "R",
+            description = "writes per second while a wiped node comes back (${DEFAULT-VALUE})")
+    private double wipedRate = 5000;
+
+    @Option(
+            names = "--log",
+            paramLabel = "MIB",
+            description = "text of log for the restart, at least (${DEFAULT-VALUE})")
+    private long logMib = 256;
+
+    @Option(
+            names = "--speed-seconds",
+            paramLabel = "S",
+            description = "how long to measure SET/s, then GET/s, after filling; 0: not at all (${DEFAULT-VALUE})")
+    private int speedSeconds;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (keys < 1 || valueBytes < 1 || logMib < 1 || seconds < 1 || !(rate >= 0) || !(wipedRate > 0)) {
+            throw cluster.refusal("--keys, --value-size, --seconds, --wiped-rate and --log must be greater than 0");
+        }
+        if (speedSeconds < 0) {
+            throw cluster.refusal("--speed-seconds must not be negative");
+        }
+        if (cluster.nodes() < 3) {
+            throw cluster.refusal("--nodes must be at least 3: fewer can't do without one");
+        }
+        ClusterPlan clusterPlan = CollectorPauses.noted(cluster.plan("bigdata", SETTINGS, jvmOptions()));
+        ProcessOptions.warnOfMemory(clusterPlan);
+        boolean isGood;
+        List<TenureTarget> targets = new ArrayList<>();
+        try (ProcessCluster processes = new ProcessCluster(clusterPlan)) {
+            CollectorPauses pauses = new CollectorPauses(clusterPlan.folder());
+            processes.startAll();
+            processes.awaitLeader(PATIENCE);
+            for (int i = 0; i < CLIENTS; i++) {
+                targets.add(TenureTarget.connect(processes.addresses()));
+                // To connect and to get a session is no part of a write that is timed.
+                targets.get(i).set(KEY_PREFIX, "").join();
+            }
+            isGood = fill(processes, targets, pauses, clusterPlan.folder());
+            if (speedSeconds > 0) {
+                isGood &= measureSpeed(Workload.SET, OUTSTANDING_OF_SET, targets);
+                isGood &= measureSpeed(Workload.GET, OUTSTANDING_OF_GET, targets);
+            }
+            isGood &= overwrite(processes, targets, pauses, clusterPlan.folder());
+            measureMemory(processes);
+            measureRestart(processes, targets);
+            measureWiped(processes, targets);
+            for (int id : processes.ids()) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "node %d: %d MiB resident%n",
+                        id,
+                        Footprint.residentBytes(processes.pid(id)) / MIB);
+            }
+            isGood &= replaceHalf(processes, targets, clusterPlan.folder());
+        } finally {
+            targets.forEach(Target::close);
+        }
+        cluster.tidyUp(clusterPlan.folder());
+        return isGood ? 0 : 1;
+    }
+
+    /** As on a machine of the node's own, with a heap that fits the data. */
+    private List<String> jvmOptions() {
+        double dataMib = SLACK * keys * (KEY_BYTES + valueBytes + BESIDE_BYTES) / MIB;
+        long heapMib = Math.max(HEAP_MIB_MIN, Math.round(dataMib / DATA_SHARE) + WINDOW_MIB);
+        List<String> options = new ArrayList<>(JvmOptions.deployed(1));
+        options.addAll(List.of("-Xms" + heapMib + "m", "-Xmx" + heapMib + "m"));
+        return options;
+    }
+
+    private LoadPlan plan(int outstanding, double opsPerSecond) {
+        return plan(Workload.SET, outstanding, opsPerSecond, valueBytes);
+    }
+
+    private LoadPlan plan(Workload workload, int outstanding, double opsPerSecond, int valueLength) {
+        return new LoadPlan(
+                workload,
+                outstanding,
+                opsPerSecond,
+                keys,
+                KeyDistribution.UNIFORM,
+                KEY_PREFIX,
+                KEY_BYTES,
+                valueLength,
+                false);
+    }
+
+    private boolean fill(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
+            throws IOException, InterruptedException {
+        long termBefore = processes.awaitLeader(PATIENCE).term();
+        long begin = System.nanoTime();
+        List<String> slowest;
+        try (SlowWrites slow = slowWrites(processes, folder)) {
+            Preload.run(plan(OUTSTANDING_OF_FILLING, 0), targets, invoke -> slow.ended(invoke, System.nanoTime()));
+            slowest = slow.report();
+        }
+        double took = secondsSince(begin);
+        if (rate == 0) {
+            rate = keys / took / 2;
+        }
+        long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
+        System.out.printf(
+                Locale.ROOT,
+                "%d keys written in %.1f s, %.0f/s; %d elections, longest pause of a collector %.0f ms%n",
+                keys,
+                took,
+                keys / took,
+                elections,
+                pauses.longestMillis());
+        slowest.forEach(System.out::println);
+        return elections == 0;
+    }
+
+    /** After a warm-up of half the time: nothing was read so far. */
+    private boolean measureSpeed(Workload workload, int outstanding, List<TenureTarget> targets)
+            throws IOException, InterruptedException {
+        LoadReport report =
+                new LoadRun(plan(workload, outstanding, 0, valueBytes), targets).run(speedSeconds / 2.0, speedSeconds);
+        System.out.println(report.toText());
+        return report.errors() + report.unknown() == 0;
+    }
+
+    /** Writes at a steady pace, while snapshots come and go. */
+    private boolean overwrite(ProcessCluster processes, List<TenureTarget> targets, CollectorPauses pauses, Path folder)
+            throws IOException, InterruptedException {
+        List<Path> folders = processes.ids().stream().map(processes::dataFolder).toList();
+        long termBefore = processes.awaitLeader(PATIENCE).term();
+        int spread = valueBytes / 2;
+        List<VaryingSizes> varying = targets.stream()
+                .map(target -> new VaryingSizes(target, valueBytes - spread))
+                .toList();
+        try (SnapshotWatch watch = new SnapshotWatch(folders);
+                SlowWrites slow = slowWrites(processes, folder)) {
+            Load load = new Load(
+                    plan(Workload.SET, OUTSTANDING, rate, valueBytes + spread), varying, new Latencies(), operation -> {
+                        long returned = Math.min(operation.returned(), System.nanoTime());
+                        watch.ended(operation.invoke(), returned);
+                        slow.ended(operation.invoke(), returned);
+                    });
+            long begin = System.nanoTime();
+            load.start();
+            Await.pause(Duration.ofSeconds(seconds));
+            double took = secondsSince(begin);
+            load.stop(PATIENCE);
+            long elections = processes.awaitLeader(PATIENCE).term() - termBefore;
+            System.out.printf(
+                    Locale.ROOT,
+                    "%.0f writes/s for %.0f s, %d snapshots of %d MiB; %d elections, longest pause of a collector so far"
+                            + " %.0f ms; %d writes failed, %d of unknown outcome%n",
+                    load.done() / took,
+                    took,
+                    watch.snapshots(),
+                    Footprint.snapshotBytes(folders.get(0)) / MIB,
+                    elections,
+                    pauses.longestMillis(),
+                    load.errors(),
+                    load.unknown());
+            print("without a snapshot", watch.otherwise());
+            print("during a snapshot", watch.during());
+            slow.report().forEach(System.out::println);
+            return elections == 0 && load.errors() + load.unknown() == 0 && isLittle(watch);
+        }
+    }
+
+    private static boolean isLittle(SnapshotWatch watch) {
+        if (Math.min(watch.during().getTotalCount(), watch.otherwise().getTotalCount()) < COMPARED_MIN) {
+            System.out.println("too few writes to tell what a snapshot does to them");
+            return true;
+        }
+        double raise = p99Millis(watch.during()) - p99Millis(watch.otherwise());
+        boolean isLittle = raise <= RAISE_MILLIS_MAX;
+        System.out.printf(
+                Locale.ROOT,
+                "a snapshot raises p99 by %.1f ms; at most %.0f: %s%n",
+                raise,
+                RAISE_MILLIS_MAX,
+                isLittle ? "good" : "TOO MUCH");
+        return isLittle;
+    }
+
+    private static void print(String what, Histogram latencies) {
+        System.out.printf(
+                Locale.ROOT,
+                "  %-20s %8d writes, p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms, longest %.0f ms%n",
+                what,
+                latencies.getTotalCount(),
+                latencies.getValueAtPercentile(50) / 1e6,
+                p99Millis(latencies),
+                latencies.getValueAtPercentile(99.9) / 1e6,
+                latencies.getMaxValue() / 1e6);
+    }
+
+    private static double p99Millis(Histogram latencies) {
+        return latencies.getValueAtPercentile(99) / 1e6;
+    }
+
+    /** As a node counts its table, once its snapshot is written and what that kept is cleaned. */
+    private static long heldBytes(ProcessCluster processes, int node) throws InterruptedException {
+        processes.awaitCaughtUp(node, PATIENCE);
+        Path written = processes.dataFolder(node).resolve("snapshot.tmp");
+        long held = 0;
+        long before;
+        do {
+            before = held;
+            Await.await(PATIENCE, () -> Files.exists(written) ? null : Boolean.TRUE, () -> "the end of " + written);
+            Await.pause(CLEANING_STEP);
+            held = NamedNumbers.of(
+                            Await.await(PATIENCE, () -> processes.report(node).orElse(null), processes::describe))
+                    .getOrDefault("heldBytes", 0L);
+        } while (held != before);
+        return held;
+    }
+
+    /** Of a follower, which a full collection may stop. */
+    private void measureMemory(ProcessCluster processes) throws IOException, InterruptedException {
+        int follower = follower(processes);
+        long held = heldBytes(processes, follower);
+        try (HeapAllocation heap = HeapAllocation.of(processes.pid(follower))
+                .orElseThrow(() -> new IOException("the JVM of node " + follower + " can't be asked for its heap"))) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "memory for %d bytes of key and value: %.1f bytes of the heap in all, %.1f as the node counts its table%n",
+                    KEY_BYTES + valueBytes,
+                    (double) heap.livingBytes() / keys,
+                    (double) held / keys);
+        }
+    }
+
+    private static int follower(ProcessCluster processes) throws InterruptedException {
+        return (processes.awaitLeader(PATIENCE).id() + 1) % processes.ids().size();
+    }
+
+    /** Has a node's log grow to the size that is asked for. */
+    private void growLog(ProcessCluster processes, List<TenureTarget> targets, int node)
+            throws IOException, InterruptedException {
+        processes.changeSettings(SETTINGS_WITHOUT_COMPACTION);
+        processes.terminate(node);
+        processes.start(node);
+        processes.awaitCaughtUp(node, PATIENCE);
+        Load load = new Load(plan(OUTSTANDING_OF_FILLING, 0), targets, new Latencies(), operation -> {});
+        load.start();
+        while (Footprint.logTextBytes(processes.dataFolder(node)) < logMib * MIB) {
+            Await.pause(Duration.ofMillis(100));
+        }
+        load.stop(PATIENCE);
+    }
+
+    private void measureRestart(ProcessCluster processes, List<TenureTarget> targets)
+            throws IOException, InterruptedException {
+        int follower = follower(processes);
+        Path folder = processes.dataFolder(follower);
+        if (Footprint.logTextBytes(folder) < logMib * MIB) {
+            growLog(processes, targets, follower);
+        }
+        processes.awaitEqual(PATIENCE);
+        processes.terminate(follower);
+        long begin = System.nanoTime();
+        processes.start(follower);
+        Await.await(
+                PATIENCE,
+                () -> processes.report(follower).isPresent() ? Boolean.TRUE : null,
+                () -> "an answer of node " + follower + ". " + processes.describe());
+        double answers = secondsSince(begin);
+        processes.awaitCaughtUp(follower, PATIENCE);
+        double back = secondsSince(begin);
+        System.out.printf(
+                Locale.ROOT,
+                "restart with a snapshot of %d MiB and %d MiB of log: answers after %.1f s, has caught up after %.1f s, and %.1f s"
+                        + " of CPU time%n",
+                Footprint.snapshotBytes(folder) / MIB,
+                Footprint.logTextBytes(folder) / MIB,
+                answers,
+                back,
+                processes.cpuTime(follower).toMillis() / 1e3);
+    }
+
+    private void measureWiped(ProcessCluster processes, List<TenureTarget> targets)
+            throws IOException, InterruptedException {
+        int follower = follower(processes);
+        Load load = new Load(plan(OUTSTANDING, wipedRate), targets, new Latencies(), operation -> {});
+        load.start();
+        processes.kill(follower);
+        try (Stream<Path> all = Files.walk(processes.dataFolder(follower))) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+        ClusterPlan.Ran rejoin = processes.rejoin(follower);
+        if (rejoin.exitCode() != 0) {
+            throw new IllegalStateException(String.join("; ", rejoin.said()));
+        }
+        long begin = System.nanoTime();
+        processes.start(follower);
+        processes.awaitCaughtUp(follower, PATIENCE);
+        System.out.printf(
+                Locale.ROOT,
+                "a wiped node has caught up after %.1f s, under %.0f writes/s%n",
+                secondsSince(begin),
+                wipedRate);
+        load.stop(PATIENCE);
+    }
+
+    /** Every second key, so that no slab becomes empty by itself: the memory comes back only if the node cleans. */
+    private boolean replaceHalf(ProcessCluster processes, List<TenureTarget> targets, Path folder)
+            throws IOException, InterruptedException {
+        ProcessCluster.Leader leader = processes.awaitLeader(PATIENCE);
+        LoadPlan plan = plan(OUTSTANDING_OF_FILLING, 0);
+        Keys names = new Keys(plan);
+        Values values = new Values("others", plan);
+        AtomicLong missing = new AtomicLong();
+        long before = heldBytes(processes, leader.id());
+        writeHalf(
+                "keys deleted",
+                processes,
+                folder,
+                i -> targets.get(i % CLIENTS)
+                        .delete(names.name(2 * i))
+                        .thenAccept(wasThere -> missing.addAndGet(wasThere ? 0 : 1)));
+        long between = heldBytes(processes, leader.id());
+        writeHalf(
+                "other keys set",
+                processes,
+                folder,
+                i -> targets.get(i % CLIENTS).set(names.name(keys + i), values.next()));
+        long after = heldBytes(processes, leader.id());
+        long elections = processes.awaitLeader(PATIENCE).term() - leader.term();
+        System.out.printf(
+                Locale.ROOT,
+                "heldBytes of the leader: %d before, %d after the deletions, %d at the end; %d elections, %d keys were"
+                        + " missing%n",
+                before,
+                between,
+                after,
+                elections,
+                missing.get());
+        return elections == 0 && missing.get() == 0;
+    }
+
+    private void writeHalf(String what, ProcessCluster processes, Path folder, IntFunction<CompletableFuture<?>> write)
+            throws IOException, InterruptedException {
+        int half = keys / 2;
+        long begin = System.nanoTime();
+        try (SlowWrites slow = slowWrites(processes, folder)) {
+            Preload.each(half, write, invoke -> slow.ended(invoke, System.nanoTime()));
+            double took = secondsSince(begin);
+            System.out.printf(Locale.ROOT, "%d %s in %.1f s, %.0f/s%n", half, what, took, half / took);
+            slow.report().forEach(System.out::println);
+        }
+    }
+
+    private static SlowWrites slowWrites(ProcessCluster processes, Path folder)
+            throws IOException, InterruptedException {
+        int leader = processes.awaitLeader(PATIENCE).id();
+        List<Long> pids = processes.ids().stream()
+                .sorted(Comparator.comparing(id -> id != leader))
+                .map(processes::pid)
+                .toList();
+        return new SlowWrites(folder, pids);
+    }
+
+    private static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+}

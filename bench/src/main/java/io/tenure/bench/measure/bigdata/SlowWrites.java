@@ -1,0 +1,177 @@
+package io.tenure.bench.measure.bigdata;
+
+import io.tenure.bench.measure.floor.Forces;
+import io.tenure.bench.process.Await;
+import io.tenure.bench.process.ThreadState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
+
+/**
+ * Notes the slowest writes of a load, and how much of each was the disk's own, in two ways. A thread appends to a file on the nodes' disk
+ * and forces it, fifty times a second; that misses much where a journal makes many requests in a row, each a little late. So another one
+ * looks a hundred times a second which of the nodes' journals wait for the disk. If that thread is late itself, it was kept from running
+ * like everybody else. Any thread tells of writes.
+ */
+final class SlowWrites implements AutoCloseable {
+    private static final Duration SLOW_WRITE = Duration.ofMillis(250);
+    private static final Duration STEP = Duration.ofMillis(20);
+
+    private static final Duration LOOK = Duration.ofMillis(10);
+    private static final Duration LATE_LOOK = Duration.ofMillis(50);
+
+    private record Span(long fromNanos, long toNanos) {
+        long nanos() {
+            return toNanos - fromNanos;
+        }
+
+        long sharedNanos(Span other) {
+            return Math.max(0, Math.min(toNanos, other.toNanos) - Math.max(fromNanos, other.fromNanos));
+        }
+    }
+
+    private final long beginNanos = System.nanoTime();
+    private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+    private final Map<Long, Span> slowestBySecond = new ConcurrentSkipListMap<>();
+    private final Queue<Span> slowForces = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> leaderWaits = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> journalWaits = new ConcurrentLinkedQueue<>();
+    private final Queue<Span> lateLooks = new ConcurrentLinkedQueue<>();
+    private final List<FutureTask<Void>> probes;
+    private final boolean seesJournal;
+    private volatile boolean stopping;
+
+    /** Begins to force a file in {@code folder}, and to look at the journals of those processes, the leader's first, if the system shows them. */
+    SlowWrites(Path folder, List<Long> pids) throws IOException {
+        List<ThreadState> journals = new ArrayList<>();
+        for (long pid : pids) {
+            ThreadState.of(pid, "tenure-journal").ifPresent(journals::add);
+        }
+        seesJournal = journals.size() == pids.size();
+        probes = List.of(
+                start("disk-probe", () -> force(folder.resolve("probe"))),
+                start("journal-probe", () -> seesJournal ? look(journals) : null));
+    }
+
+    private static FutureTask<Void> start(String name, Callable<Void> work) {
+        FutureTask<Void> task = new FutureTask<>(work);
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
+        return task;
+    }
+
+    private Void look(List<ThreadState> journals) throws IOException, InterruptedException {
+        while (!stopping) {
+            long from = System.nanoTime();
+            Await.pause(LOOK);
+            boolean leaderWaits = journals.get(0).waitsForDisk();
+            boolean followerWaits = false;
+            for (ThreadState journal : journals.subList(1, journals.size())) {
+                followerWaits |= journal.waitsForDisk();
+            }
+            looked(from, System.nanoTime(), leaderWaits, followerWaits);
+        }
+        return null;
+    }
+
+    /** Notes the time since the look before, and whose journals waited at its end. */
+    void looked(long fromNanos, long toNanos, boolean leaderWaited, boolean followerWaited) {
+        Span span = new Span(fromNanos, toNanos);
+        if (span.nanos() > LATE_LOOK.toNanos()) {
+            lateLooks.add(span);
+            return;
+        }
+        if (leaderWaited) {
+            leaderWaits.add(span);
+        }
+        if (leaderWaited || followerWaited) {
+            journalWaits.add(span);
+        }
+    }
+
+    private Void force(Path path) throws IOException, InterruptedException {
+        try (FileChannel file = FileChannel.open(
+                path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            while (!stopping) {
+                long from = System.nanoTime();
+                file.write(ByteBuffer.allocate(Forces.RECORD_BYTES));
+                file.force(false);
+                forced(from, System.nanoTime());
+                Await.pause(STEP);
+            }
+        }
+        return null;
+    }
+
+    /** Notes a force that has just ended. */
+    void forced(long fromNanos, long toNanos) {
+        if (toNanos - fromNanos > STEP.toNanos()) {
+            slowForces.add(new Span(fromNanos, toNanos));
+        }
+    }
+
+    /** Notes a write that has just ended. */
+    void ended(long invokeNanos, long returnNanos) {
+        longestNanos.accumulate(returnNanos - invokeNanos);
+        if (returnNanos - invokeNanos > SLOW_WRITE.toNanos()) {
+            long second = TimeUnit.NANOSECONDS.toSeconds(invokeNanos - beginNanos);
+            slowestBySecond.merge(second, new Span(invokeNanos, returnNanos), (a, b) -> a.nanos() > b.nanos() ? a : b);
+        }
+    }
+
+    /** Ends the watch; a line for the longest write, and one for each second with slow ones. */
+    List<String> report() throws IOException, InterruptedException {
+        close();
+        try {
+            for (FutureTask<Void> probe : probes) {
+                probe.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("the disk can't be watched: " + e.getCause(), e);
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(Locale.ROOT, "  longest write %.0f ms", longestNanos.get() / 1e6));
+        slowestBySecond.forEach((second, write) -> lines.add(String.format(
+                Locale.ROOT,
+                "  after %d s a write of %.0f ms; for %.0f of them the disk kept another process waiting, too%s",
+                second,
+                write.nanos() / 1e6,
+                sharedMillis(write, slowForces),
+                seesJournal ? journalsDuring(write) : "")));
+        return lines;
+    }
+
+    private String journalsDuring(Span write) {
+        return String.format(
+                Locale.ROOT,
+                ", for %.0f a node's journal, for %.0f the leader's; for %.0f an idle thread could not run",
+                sharedMillis(write, journalWaits),
+                sharedMillis(write, leaderWaits),
+                sharedMillis(write, lateLooks));
+    }
+
+    private static double sharedMillis(Span write, Queue<Span> waits) {
+        return waits.stream().mapToLong(write::sharedNanos).sum() / 1e6;
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+    }
+}

@@ -1,0 +1,2 @@
+/** Measures a cluster with millions of keys. */
+package io.tenure.bench.measure.bigdata;

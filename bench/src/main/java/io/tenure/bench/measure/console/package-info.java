@@ -1,0 +1,2 @@
+/** Measures what open consoles cost a cluster. */
+package io.tenure.bench.measure.console;

@@ -1,0 +1,37 @@
+package io.tenure.bench.measure.floor;
+
+import io.tenure.bench.process.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bench.jar echo}: the floor that figures are held against. */
+@Command(
+        name = "echo",
+        mixinStandardHelpOptions = true,
+        description = "Answers clients at once, without any store, until it is ended.")
+public final class EchoCommand implements Callable<Integer> {
+    @Option(names = "--port", paramLabel = "P", description = "port of the loopback address (${DEFAULT-VALUE})")
+    private int port = 7200;
+
+    @Option(
+            names = "--force-in",
+            paramLabel = "DIR",
+            description = "answers a SET only when two of three files in this directory have synced a record for it")
+    private Path folder;
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        String wrong = folder == null ? "" : Folders.wrongWithDisk(folder, "--force-in");
+        if (!wrong.isEmpty()) {
+            throw new IOException(wrong);
+        }
+        try (EchoServer server = folder == null ? EchoServer.open(port) : EchoServer.openForcing(port, folder)) {
+            System.out.println("echoes on 127.0.0.1:" + server.port());
+            server.await();
+        }
+        return 0;
+    }
+}

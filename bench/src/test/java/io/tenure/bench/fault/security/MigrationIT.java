@@ -1,0 +1,21 @@
+package io.tenure.bench.fault.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.process.ClusterPlan;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A short run of {@code bench.jar security migrate}, which begins with this build. */
+final class MigrationIT {
+    @Test
+    void noOperationFailsWhileTheClusterMovesToTlsAndChangesItsCa(@TempDir Path folder) throws Exception {
+        ClusterPlan plan = ClusterPlan.of(3, ClusterPlan.nodeJarOfThisBuild(), folder, "geo")
+                .withJvmOption(ClassArchive.NODE.option());
+
+        assertThat(Migration.run(new Migration.Plan(plan, plan.nodeJar(), 100, 0.1), line -> {}))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,55 @@
+package io.tenure.bench.measure.bigdata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.bench.process.ClassArchive;
+import io.tenure.bench.readme.Readme;
+import io.tenure.bench.readme.Shell;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A small run of {@code bench.jar bigdata}, with enough data for a snapshot on each node; its times mean nothing. */
+final class BigDataIT {
+    @Test
+    void nodesAreFilledOverwrittenRestartedAndWiped(@TempDir Path scratch) throws Exception {
+        String command =
+                "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar bigdata --keys 40000 --value-size 2000"
+                        + " --seconds 2 --rate 1000 --wiped-rate 100 --log 1 --profile geo"
+                        + " --jvm-options '" + nodeOptions() + "' --data "
+                        + scratch.resolve("data");
+        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output())
+                .containsPattern("40000 keys written .*; 0 elections, longest pause of a collector [1-9]\\d* ms")
+                .containsPattern("longest write [1-9]\\d* ms")
+                .contains("; 0 writes failed, 0 of unknown outcome")
+                .containsPattern("memory for 2016 bytes .*, 2\\d{3}\\.\\d as the node counts")
+                .containsPattern("restart with a snapshot of [1-9]\\d* MiB")
+                .contains("a wiped node has caught up")
+                .contains("20000 keys deleted", "20000 other keys set")
+                // 41 MB are left, and a node with memory to spare may hold as much again.
+                .containsPattern("heldBytes .* [4-8]\\d{7} after the deletions, .*; 0 elections, 0 keys were missing");
+    }
+
+    @Test
+    void rangesAreScannedWatchedAndExpired(@TempDir Path scratch) throws Exception {
+        String command =
+                "java -XX:TieredStopAtLevel=1 -jar bench/target/bench.jar ranges --keys 5000 --watchers 20 --rate 500"
+                        + " --seconds 0.3 --rounds 1 --warmup 0 --nodes 1"
+                        + " --jvm-options '" + nodeOptions() + "' --data "
+                        + scratch.resolve("data");
+        Shell run = Shell.run(Readme.ROOT, scratch.resolve("said"), List.of("bash", "-c", command));
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output())
+                .containsPattern("event p99 ms +median +(?!0.00)\\d")
+                .contains("until all are gone");
+    }
+
+    /** The path of the archive is relative, because the options are split at spaces. */
+    private static String nodeOptions() throws Exception {
+        return "-XX:TieredStopAtLevel=1 -XX:-AlwaysPreTouch "
+                + ClassArchive.NODE.option().replace(Readme.ROOT + "/", "");
+    }
+}

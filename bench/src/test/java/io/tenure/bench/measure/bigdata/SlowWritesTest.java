@@ -1,0 +1,59 @@
+package io.tenure.bench.measure.bigdata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SlowWritesTest {
+    private static final long MILLI = 1_000_000;
+
+    @Test
+    void onlyForcesOfTheSameTimeExcuseAWrite(@TempDir Path folder) throws Exception {
+        try (SlowWrites slow =
+                new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
+            long later = System.nanoTime() + 3_600_000 * MILLI;
+            slow.forced(later - 900 * MILLI, later - 500 * MILLI);
+            slow.forced(later - 50 * MILLI, later + 120 * MILLI);
+            slow.ended(later, later + 300 * MILLI);
+            slow.ended(later, later + 260 * MILLI);
+            slow.ended(later + 5000 * MILLI, later + 5200 * MILLI);
+            assertThat(slow.report())
+                    .satisfiesExactly(
+                            line -> assertThat(line).endsWith("longest write 300 ms"),
+                            line -> assertThat(line).contains("a write of 300 ms; for 120 of them"));
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void soDoWaitsOfTheJournalsUnlessTheLookWasLate(@TempDir Path folder) throws Exception {
+        CompletableFuture<Void> named = new CompletableFuture<>();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Runnable idle = () -> {
+            named.complete(null);
+            end.join();
+        };
+        new Thread(idle, "tenure-journal").start();
+        named.join();
+        try (SlowWrites slow =
+                new SlowWrites(folder, List.of(ProcessHandle.current().pid()))) {
+            long later = System.nanoTime() + 3_600_000 * MILLI;
+            slow.looked(later - 10 * MILLI, later + 20 * MILLI, true, true);
+            slow.looked(later + 20 * MILLI, later + 50 * MILLI, false, true);
+            slow.looked(later + 50 * MILLI, later + 60 * MILLI, false, false);
+            slow.looked(later + 200 * MILLI, later + 900 * MILLI, true, true);
+            slow.ended(later, later + 300 * MILLI);
+            assertThat(slow.report().get(1))
+                    .endsWith("for 50 a node's journal, for 20 the leader's; for 100 an idle thread could not run");
+        } finally {
+            end.complete(null);
+        }
+    }
+}
