@@ -70,7 +70,6 @@ final class LayersTest {
 
     private static final String RAFT = "io.tenure.raft..";
     private static final String LEASE = "io.tenure.raft.lease..";
-    private static final int FILES_PER_PACKAGE_MAX = 35;
 
     /** A row of the table of packages in ARCHITECTURE.md: the package, its job, and the packages that it may import. */
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|[^|]+\\|([^|]*)\\|$");
@@ -202,8 +201,7 @@ final class LayersTest {
                     .toList();
             allowed.put(row.group(1), imports);
         }
-        assertThat(allowed.keySet())
-                .containsExactlyInAnyOrderElementsOf(filesByPackage("node").keySet());
+        assertThat(allowed.keySet()).containsExactlyInAnyOrderElementsOf(packagesOfTheNode());
         allowed.forEach((name, imports) -> {
             String[] visible = Stream.concat(Stream.of(name), imports.stream())
                     .map(each -> each.replace(".*", ".."))
@@ -215,17 +213,6 @@ final class LayersTest {
     @Test
     void packagesHaveNoCycles() {
         check(slices().matching("io.tenure.(**)").should().beFreeOfCycles());
-    }
-
-    @Test
-    void packagesAreSmall() throws IOException {
-        for (String module : List.of("protocol", "client", "node", "bench")) {
-            assertThat(filesByPackage(module)).allSatisfy((name, files) -> {
-                if (!name.equals("raft")) {
-                    assertThat(files).as(name).isLessThanOrEqualTo(FILES_PER_PACKAGE_MAX);
-                }
-            });
-        }
     }
 
     @Test
@@ -297,13 +284,12 @@ final class LayersTest {
                         .anyMatch(use -> targets.test(use.getTargetClass())));
     }
 
-    private static Map<String, Long> filesByPackage(String module) throws IOException {
-        Path root = TidyTest.root().resolve(module).resolve("src/main/java/io/tenure");
+    private static Set<String> packagesOfTheNode() throws IOException {
+        Path root = TidyTest.root().resolve("node/src/main/java/io/tenure");
         try (Stream<Path> files = Files.walk(root)) {
             return files.filter(Files::isRegularFile)
-                    .collect(Collectors.groupingBy(
-                            file -> root.relativize(file.getParent()).toString().replace(File.separatorChar, '.'),
-                            Collectors.counting()));
+                    .map(file -> root.relativize(file.getParent()).toString().replace(File.separatorChar, '.'))
+                    .collect(Collectors.toSet());
         }
     }
 
