@@ -71,7 +71,7 @@ public record Authorities(List<X509Certificate> certificates) {
         }
     }
 
-    private static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
+    static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
         if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
         }

@@ -111,6 +111,9 @@ public record TlsFiles(Path ca, Path certificate, Path key) {
         while (next.isPresent()) {
             X509Certificate last = next.get();
             chain.add(last);
+            if (Authorities.hasSigned(last, last)) {
+                break;
+            }
             List<X509Certificate> named = certificates.stream()
                     .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal())
                             && !chain.contains(each))

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,22 @@ final class TlsFilesTest {
                 leaf.getCertificatePEM() + old.getCertificatePEM() + intermediate.getCertificatePEM());
 
         assertThat(files.load().chain()).containsExactly(leaf.getCertificate(), intermediate.getCertificate());
+    }
+
+    @Test
+    void aChainEndsAtItsRootEvenIfAnExpiredOneHasTheSameName() throws Exception {
+        X509Bundle old = named("root")
+                .setIsCertificateAuthority(true)
+                .notAfter(Instant.now().minusSeconds(60))
+                .buildSelfSigned();
+        Files.write(
+                files.certificate(),
+                Stream.of(leaf, intermediate, old, root)
+                        .map(X509Bundle::getCertificatePEM)
+                        .toList());
+
+        assertThat(files.load().chain())
+                .containsExactly(leaf.getCertificate(), intermediate.getCertificate(), root.getCertificate());
     }
 
     @Test
