@@ -200,11 +200,15 @@ final class LeaderInvariants {
         private final long[] toldTerm;
         private final long[] toldLeaseMillis;
 
+        /** The longest recorded promise during this wait. A restarted leader lowers that record before its wait for it ends. */
+        private final long[] promisedMillis;
+
         LeaderCommits(List<SimNode> nodes) {
             this.nodes = nodes;
             this.term = new long[nodes.size()];
             this.commitIndex = new long[nodes.size()];
             this.since = new long[nodes.size()];
+            this.promisedMillis = new long[nodes.size()];
             this.toldTerm = new long[nodes.size()];
             this.toldLeaseMillis = new long[nodes.size()];
         }
@@ -243,9 +247,10 @@ final class LeaderInvariants {
             }
             term[node.id] = node.raft.currentTerm();
             commitIndex[node.id] = committed;
+            promisedMillis[node.id] = Math.max(waits ? promisedMillis[node.id] : 0, node.raft.leasePromisedMillisMax());
             // Before the first commit, an old lease may have to run out.
             long allowed = TIMEOUTS_MAX * node.raft.timing().electionTimeoutMaxNanos()
-                    + (long) (Math.max(node.raft.leasePromisedMillisMax(), toldLeaseMillis[node.id]) * NANOS_PER_MILLI);
+                    + (long) (Math.max(promisedMillis[node.id], toldLeaseMillis[node.id]) * NANOS_PER_MILLI);
             require(
                     now - since[node.id] <= allowed,
                     "{} leads term {}, and has committed nothing for {}, though entries wait",
