@@ -63,6 +63,9 @@ public final class HarmlessPeerFrames {
     }
 
     private PeerFrame next() {
+        if (choices.onceIn(8)) {
+            return frames.check((int) term + 2);
+        }
         return choices.onceIn(8) ? frames.publications() : frames.next((int) term + 2);
     }
 
@@ -94,6 +97,10 @@ public final class HarmlessPeerFrames {
     private boolean isHarmless(PeerFrame frame) {
         if (frame.hasPublications()) {
             return frame.getPublications().getPartsList().stream().noneMatch(PeerFrames::hasLongChannel);
+        }
+        if (frame.getCheck().getTerm() == term
+                && (frame.getCheck().hasHash() || frame.getCheck().hasResult())) {
+            return false; // It could report a difference that does not exist.
         }
         try {
             return !(codec.decode(member, frame) instanceof Message message)

@@ -3,6 +3,7 @@ package io.tenure.fuzz;
 import com.google.protobuf.ByteString;
 import io.tenure.cluster.RepairMessage;
 import io.tenure.protocol.Limits;
+import io.tenure.protocol.proto.CheckFrame;
 import io.tenure.protocol.proto.PeerFrame;
 import io.tenure.protocol.proto.Publication;
 import io.tenure.protocol.proto.Publications;
@@ -58,6 +59,23 @@ public final class PeerFrames {
                     case 10 -> new Message.RequestVote(term, false, id(term), term > 0 ? release(term - 1) : null);
                     default -> voteReply(term);
                 });
+    }
+
+    /** A frame of the consistency check, with a term of at most {@code termMax}. */
+    public PeerFrame check(int termMax) {
+        CheckFrame.Builder frame =
+                CheckFrame.newBuilder().setTerm(choices.below(termMax + 1)).setNumber(choices.below(4));
+        switch (choices.below(4)) {
+            case 0 -> frame.setHashAtIndex(choices.below(INDEX_MAX));
+            case 1 -> frame.setWantedAtIndex(choices.below(INDEX_MAX));
+            case 2 -> frame.getHashBuilder().setStateValue(choices.below(6)).setVersion(choices.below(3));
+            default ->
+                frame.getResultBuilder()
+                        .addMembersBuilder()
+                        .setNodeId(choices.below(4))
+                        .setStateValue(choices.below(4));
+        }
+        return PeerFrame.newBuilder().setCheck(frame).build();
     }
 
     /** A frame of Redis publications. Now and then a channel is too long, which is malformed. */
