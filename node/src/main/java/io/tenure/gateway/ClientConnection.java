@@ -7,10 +7,10 @@ import io.tenure.protocol.proto.Outcome;
 
 /** A client connection as the {@link ClientGateway} sees it. Called on the gateway's thread only. */
 public interface ClientConnection {
-    /** Hands over an answer; never waits. It leaves at the next {@link #flush}. */
+    /** Buffers a response without blocking. The next {@link #flush} sends it. */
     void send(ClientReply reply);
 
-    /** Hands over the answer to a write that is done. */
+    /** Buffers the response to a successful write. An implementation can override this to avoid the allocation. */
     default void sendWritten(long requestId, int nodeId, long term, int leaderId, long index) {
         send(ClientReply.newBuilder()
                 .setId(requestId)
@@ -22,27 +22,25 @@ public interface ClientConnection {
                 .build());
     }
 
-    /** Sends the response to a transaction whose result {@link TxnResult#isOneSet}. */
+    /** Buffers the response to a transaction that consisted of one successful SET ({@link TxnResult#isOneSet}). */
     default void sendJudgedSet(long requestId, int nodeId, Response.Evaluated evaluated) {
         send(Responses.evaluated(requestId, nodeId, evaluated));
     }
 
-    /** Whether little of what was sent is still unread. */
+    /** Whether the client has read most earlier responses, so that a watch may send more. */
     default boolean hasRoom() {
         return true;
     }
 
-    /** Whether so much is unread that the connection is in danger of being closed. */
+    /** Whether the client has left so many responses unread that the connection may soon be closed. */
     default boolean isCongested() {
         return false;
     }
 
-    /** Lets go what was sent. */
     default void flush() {}
 
-    /** Takes no more requests from this client until {@link #resumeReading}; it may still deliver a few. */
+    /** Stops reading from this client until {@link #resumeReading}. Requests that are already buffered may still arrive. */
     default void pauseReading() {}
 
-    /** Takes requests again. */
     default void resumeReading() {}
 }

@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
  * are grouped by their nearest member. Older requests weigh less. Confined to the network thread.
  */
 final class ClientOrigins {
-    /** After so long, a request counts for a third. */
+    /** The weight of a request decays exponentially, to about a third after this time. */
     private static final double FADING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long NANOS_PER_MICRO = 1000;
@@ -26,7 +26,7 @@ final class ClientOrigins {
         private final SortedMap<Integer, Sum> roundTripNanos = new TreeMap<>();
     }
 
-    /** Each request counts, so that a busy client does more than an idle one. */
+    /** A sum of round-trip times weighted by requests, so that a busy client counts more than an idle one. */
     private static final class Sum {
         private double nanos;
         private double requests;
@@ -40,7 +40,7 @@ final class ClientOrigins {
         this.isMember = isMember;
     }
 
-    /** A client told its round trips, and has made so many requests since it last did. */
+    /** Adds a client's report of its round-trip times, with the number of its reads and writes since the previous report. */
     void add(long now, List<RoundTrip> roundTrips, long reads, long writes) {
         SortedMap<Integer, Long> nanos = new TreeMap<>();
         int nearest = -1;
@@ -80,7 +80,6 @@ final class ClientOrigins {
         }
     }
 
-    /** What is known now. */
     List<ClientGroup> groups() {
         List<ClientGroup> told = new ArrayList<>();
         groups.forEach((nearest, group) -> {

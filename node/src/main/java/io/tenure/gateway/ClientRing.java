@@ -31,20 +31,20 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 public final class ClientRing {
     private static final int OPEN_SESSION = 1;
 
-    /** Keeps the place of a request that waits in {@link #parsed}. */
+    /** A placeholder that keeps the position of a request that waits in {@link #parsed}. */
     private static final int PARSED = 2;
 
-    /** Says which version of the users has admitted the writes that follow. It has no ticket. */
+    /** A record without a ticket that states which version of the user table authorized the writes after it. */
     private static final int USERS_VERSION = 3;
 
-    /** What a key takes of memory in a parsed request, beside its bytes. */
+    /** The memory overhead of one key in a parsed request. */
     private static final int PARSED_KEY_BYTES = 128;
-    /** A read has this type and the number of its mode on the wire, a write the other and the place of its operation. */
+    /** The record type of a read is this value plus its mode. That of a write is {@link #WRITE} plus its operation. */
     private static final int READ = 0x100;
 
     private static final int WRITE = 0x200;
 
-    /** A write, too, as all from {@link #WRITE} on; it has a revision behind the header of the others. */
+    /** A write that has the expected revision after the usual header. */
     private static final int COMPARE_AND_SET = 0x300;
 
     private static final int TICKET = 0;
@@ -67,44 +67,39 @@ public final class ClientRing {
 
     private final ManyToOneRingBuffer ring;
 
-    /** Requests of many parts, which are not worth writing out and parsing again; as many bytes of them as the ring has. */
+    /** Requests with many keys pass as objects, to avoid parsing them twice. They may use as many bytes as the ring. */
     private final Queue<Parsed> parsed = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong parsedBytes = new AtomicLong();
-    /** Taken out last. */
+    /** Reused for each write that is passed to the handler. */
     private final Write taken = new Write();
 
-    /** The version that was last put in. Only the gateway's thread uses it. */
+    /** The latest {@link #USERS_VERSION} that the producer has written. */
     private long offeredUsersVersion = Users.ANY_VERSION;
 
-    /** The version that was last taken out. */
+    /** The latest {@link #USERS_VERSION} that the consumer has read. */
     private long usersVersion = Users.ANY_VERSION;
 
     /** Receives the requests, on the consumer's thread. */
     public interface Handler {
-        /** A write; as it is during the call only. */
+        /** {@code write} is valid only during the call. {@code usersVersion} is the version of the user table that authorized it. */
         void onWrite(long ticket, Write write);
 
-        /** A read that was not answered on the spot; {@code leastIndex} as in {@code GetRequest}. */
+        /** Receives a read that the gateway could not serve itself. The result must include the entries up to {@code leastIndex}. */
         void onRead(long ticket, ReadMode mode, long leastIndex, Query query);
 
-        /** A transaction that is well-formed. */
         void onTransaction(long ticket, TransactionRequest transaction);
 
-        /** A client wants a session; {@code owner} is the number of its user, or 0. */
+        /** {@code owner} is the number of the client's user, or 0 without one. */
         void onOpenSession(long ticket, int owner);
 
-        /** Asked after each request. If it is false, the other requests stay in the ring. */
+        /** Called after each request. If it returns false, the remaining requests stay in the ring. */
         default boolean takesMore() {
             return true;
         }
     }
 
-    /**
-     * Makes a ring in which a request of {@code requestBytesMax} fits at least eight times.
-     *
-     * @param capacityBytesMin rounded up to a power of two
-     */
+    /** Creates a ring whose size is a power of two, and which holds at least eight requests of {@code requestBytesMax}. */
     public ClientRing(int capacityBytesMin, int requestBytesMax) {
         long needed = Math.max(capacityBytesMin, 8L * (requestBytesMax + COMPARE_AND_SET_HEADER + 8));
         int capacity = BitUtil.findNextPositivePowerOfTwo(Math.toIntExact(needed));
@@ -113,7 +108,7 @@ public final class ClientRing {
                         .order(ByteOrder.nativeOrder())));
     }
 
-    /** Notes which version of the users has admitted the next writes; false if the ring is full. */
+    /** The version rarely changes, so it is written only then instead of in every record. */
     private boolean offerUsersVersion(long version) {
         if (version == offeredUsersVersion) {
             return true;
@@ -128,17 +123,14 @@ public final class ClientRing {
         return true;
     }
 
-    /** The version of the users that has admitted the write that was last taken out. Consumer's thread. */
     public long usersVersion() {
         return usersVersion;
     }
 
-    /** Puts in a write that this version of the users has admitted; false if the ring is full. */
     boolean offerWrite(long ticket, Write write, long admittedBy) {
         return offerUsersVersion(admittedBy) && offerWrite(ticket, write);
     }
 
-    /** Puts a write in; false if the ring is full. */
     public boolean offerWrite(long ticket, Write write) {
         int keyLength = write.key().capacity();
         int valueLength = write.value().capacity();
@@ -163,7 +155,6 @@ public final class ClientRing {
         return true;
     }
 
-    /** Puts a read in; false if the ring is full. */
     public boolean offerRead(long ticket, ReadMode mode, long leastIndex, byte[] key) {
         int header = headerOf(mode);
         int at = ring.tryClaim(READ + mode.getNumber(), header + key.length);
@@ -179,7 +170,6 @@ public final class ClientRing {
         return true;
     }
 
-    /** Puts a transaction in, a read of many keys or a scan; false if there is no room. */
     public boolean offer(long ticket, ClientRequest request) {
         long keys = request.hasTransaction()
                 ? Transactions.keyCount(request.getTransaction())
@@ -195,17 +185,15 @@ public final class ClientRing {
         return true;
     }
 
-    /** Puts in a transaction that this version of the users has admitted; false if there is no room. */
     boolean offerTransaction(long ticket, ClientRequest request, long admittedBy) {
         return offerUsersVersion(admittedBy) && offer(ticket, request);
     }
 
-    /** Only who answers from what it has applied needs an index. */
+    /** Only the read modes that any node may serve carry a minimum index. */
     private static int headerOf(ReadMode mode) {
         return RequestValidator.needsLeader(mode) ? READ_HEADER : READ_HERE_HEADER;
     }
 
-    /** Puts the wish for a session in; false if the ring is full. */
     public boolean offerOpenSession(long ticket, int owner) {
         int at = ring.tryClaim(OPEN_SESSION, OWNER + Integer.BYTES);
         if (at < 0) {
@@ -217,7 +205,7 @@ public final class ClientRing {
         return true;
     }
 
-    /** Takes out up to {@code countMax} requests; returns how many. */
+    /** Passes up to {@code countMax} records to the handler, and returns their number. */
     public int drain(Handler handler, int countMax) {
         return ring.controlledRead(
                 (type, buffer, at, length) -> {

@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
  * {@link #slowest}; any thread may read the sums, which may lag slightly.
  */
 public final class FlightRecorder {
-    /** Seconds with writes of which one is kept. */
+    /** The slowest write is kept for each of this many seconds. Seconds without writes do not count. */
     static final int SECONDS_MAX = 600;
 
     static final int TOLD_MAX = 20;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** The p99 estimate rises by a slow write as much as it falls by 99 others. */
+    /** The p99 estimate is multiplied by this for each slower write. It takes 99 faster writes to undo that. */
     private static final double RISE = 1.1;
 
     private static final double FALL = Math.pow(RISE, -1.0 / 99);
@@ -58,10 +58,10 @@ public final class FlightRecorder {
 
     FlightRecorder() {}
 
-    /** A write is answered as done; {@code times} is null unless the core has timed this one. */
+    /** Records a successful write. {@code times} is null unless the Raft agent has sampled this write. */
     void onAnswered(long arrivedAtNanos, CommitTimes times, long now) {
         writes.add(now - arrivedAtNanos);
-        // A resend, or a condition that did not hold, has waited for entries of others.
+        // A retry or a failed condition waits for an entry that was appended before it arrived. Skip those.
         if (times != null && times.appendedAtNanos() - arrivedAtNanos >= 0) {
             Flight flight = new Flight(arrivedAtNanos, times, now);
             keep(flight);
@@ -99,7 +99,7 @@ public final class FlightRecorder {
         }
     }
 
-    /** Of those that are kept, the slowest first. */
+    /** Returns the slowest recorded writes, the slowest first. */
     List<SlowWrite> slowest(long now) {
         return slowestBySecond.stream()
                 .sorted(Comparator.comparingLong(Flight::nanos).reversed())
@@ -122,32 +122,32 @@ public final class FlightRecorder {
         return told.build();
     }
 
-    /** Of all writes that were done. */
+    /** The latencies of all successful writes. */
     public LatencyHistogram writes() {
         return writes;
     }
 
-    /** Slow writes whose majority that member completed. */
+    /** The number of slow writes for which this member's acknowledgment completed the majority. */
     public long closedBy(int member) {
         return closedBy.of(member);
     }
 
-    /** What slow writes took until the core had appended them. */
+    /** The total time of the slow writes from arrival to append. */
     public long queueNanos() {
         return queueNanos;
     }
 
-    /** What they took from then until they were committed. */
+    /** The total time of the slow writes from append to commit. */
     public long commitNanos() {
         return commitNanos;
     }
 
-    /** What they took from then until they were answered. */
+    /** The total time of the slow writes from commit to response. */
     public long applyNanos() {
         return applyNanos;
     }
 
-    /** For how much of {@link #commitNanos} this node's own disk did not have them. */
+    /** The part of {@link #commitNanos} during which this node's own fsync had not finished. */
     public long ownForceNanos() {
         return ownForceNanos;
     }

@@ -10,9 +10,9 @@ import io.tenure.protocol.proto.TransactionRequest;
 public final class GatewayMeter {
     /** The outcome of a read. */
     public enum ReadEnd {
-        /** On the network thread: by the lease, or of data that were new enough. */
+        /** Served on the network thread, under a lease or from data that was fresh enough. */
         AT_ONCE,
-        /** By the applier, once the core had confirmed it. */
+        /** Served by the applier, after the Raft core had confirmed the read. */
         CONFIRMED,
         REFUSED
     }
@@ -51,21 +51,21 @@ public final class GatewayMeter {
         holderReads++;
     }
 
-    /** Reads of one key that a read lease has allowed on the network thread. */
+    /** The number of single-key reads served under a follower's read lease. */
     public long holderReads() {
         return holderReads;
     }
 
-    /** Of a request that had a ticket; {@code mode} is null unless it is a read. */
+    /** Counts the outcome of a request that had a ticket. {@code mode} is null unless it is a read. */
     void onAnswered(boolean isWrite, ReadMode mode, Outcome outcome) {
         if (mode != null) {
             reads[mode.getNumber()][place(outcome == Outcome.DONE ? ReadEnd.CONFIRMED : ReadEnd.REFUSED)]++;
         }
-        // To be sent on to the leader is how clients find it.
+        // A redirect is how clients find the leader, so it is not a failure.
         failedWrites += isWrite && outcome != Outcome.DONE && outcome != Outcome.NOT_LEADER ? 1 : 0;
     }
 
-    @SuppressWarnings("EnumOrdinal") // A place in an array of this class.
+    @SuppressWarnings("EnumOrdinal") // The ordinal only indexes a private array.
     private static int place(ReadEnd end) {
         return end.ordinal();
     }
@@ -80,37 +80,36 @@ public final class GatewayMeter {
         watchResyncs += reply.getWatch().getCompacted() ? 1 : 0;
     }
 
-    /** Answers with this outcome. */
     public long replies(Outcome outcome) {
         return replies[outcome.getNumber()];
     }
 
-    /** Reads and pages of scans. */
+    /** The number of reads. Each page of a scan counts as one. */
     public long reads(ReadMode mode, ReadEnd end) {
         return reads[mode.getNumber()][place(end)];
     }
 
-    /** Plain writes, and steps that make a value, that came while the node led. */
+    /** The number of plain SETs, and of transaction steps that write a value, received as leader. */
     public long sets() {
         return sets;
     }
 
-    /** Steps that delete, likewise. */
+    /** The number of deleting transaction steps received as leader. */
     public long deletes() {
         return deletes;
     }
 
-    /** All writes but plain ones, likewise. */
+    /** The number of writes other than plain SETs received as leader. */
     public long transactions() {
         return transactions;
     }
 
-    /** Writes that the core has refused as leader, or whose outcome it could not tell. */
+    /** The number of writes that this leader refused, or whose outcome is unknown. */
     public long failedWrites() {
         return failedWrites;
     }
 
-    /** Watchers who were told that the log does not reach back to their place. */
+    /** How often a watch asked for log entries that had already been compacted. */
     public long watchResyncs() {
         return watchResyncs;
     }

@@ -45,12 +45,7 @@ public final class LeaseRead {
     private byte[] keyValue;
     private long readNanos;
 
-    /**
-     * Makes a reader.
-     *
-     * @param published the lease as the core last published it, null if there is none; acquire semantics at least
-     * @param keyHash the hash that limbo is told in
-     */
+    /** {@code published} returns the current lease or null, with acquire semantics. {@code keyHash} must match the hashes in the lease's limbo set. */
     public LeaseRead(Supplier<Lease> published, StoreReader store, Clock clock, ToLongFunction<byte[]> keyHash) {
         this.published = published;
         this.store = store;
@@ -58,16 +53,15 @@ public final class LeaseRead {
         this.keyHash = keyHash;
     }
 
-    /** Reads {@code keyToRead}; whether the lease allowed it. */
+    /** Reads the key, and returns whether the lease covered the read. */
     public boolean read(byte[] keyToRead) {
         start(keyToRead);
         while (advance()) {
-            // Each call is a step.
+            // The loop's condition runs the steps.
         }
         return answered();
     }
 
-    /** Begins a read; forgets the one before. */
     void start(byte[] keyToRead) {
         key = keyToRead;
         lease = null;
@@ -75,7 +69,7 @@ public final class LeaseRead {
         next = Step.LOAD_LEASE;
     }
 
-    /** Takes the next step; false if that was the last. */
+    /** Runs the next step, and returns whether more steps follow. */
     boolean advance() {
         next = switch (next) {
             case LOAD_LEASE -> loadLease();
@@ -121,22 +115,22 @@ public final class LeaseRead {
         return holds ? Step.ANSWERED : Step.NOT_COVERED;
     }
 
-    /** Whether the last read was answered; only then do the following mean anything. */
+    /** Whether the last read succeeded. The methods below are valid only if it did. */
     public boolean answered() {
         return next == Step.ANSWERED;
     }
 
-    /** The key with the value read, as {@link StoreReader#find} has it; null if the key is absent. */
+    /** The record that {@link StoreReader#find} returned, or null if the key is absent. */
     public byte[] keyValue() {
         return keyValue;
     }
 
-    /** Nothing after this index is in the value. */
+    /** The value reflects no log entry after this index. */
     public long index() {
         return index;
     }
 
-    /** Term of the lease that the read rests on. */
+    /** The term of the lease that covered the read. */
     public long term() {
         return lease.term();
     }

@@ -11,9 +11,7 @@ import java.util.function.Supplier;
  * The clock is read last, so a pause makes the data count as older, never newer. One thread runs one read at a time.
  */
 final class LocalRead {
-    /** Any age will do. */
     static final long ANY_AGE = Long.MAX_VALUE;
-    /** How old the data are is not known. */
     static final long UNKNOWN_AGE = -1;
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -26,12 +24,7 @@ final class LocalRead {
     private StoreReader.Found found;
     private long ageMillis;
 
-    /**
-     * Makes a reader.
-     *
-     * @param published how new the data are, as the core last published it; null if that is not known
-     * @param clockDriftMax how far the clock's rate may be off, as a fraction
-     */
+    /** {@code published} returns null if the data's age is unknown. {@code clockDriftMax} bounds the clock's rate error, as a fraction. */
     LocalRead(Supplier<Freshness> published, StoreReader store, Clock clock, double clockDriftMax) {
         this.published = published;
         this.store = store;
@@ -39,7 +32,7 @@ final class LocalRead {
         this.clockDriftMax = clockDriftMax;
     }
 
-    /** Reads {@code key}; false if the data here lack entries up to {@code leastIndex}, or may be older than that. */
+    /** Reads the key. Returns false if {@code leastIndex} is not applied yet, or the data may be older than {@code ageMillisMax}. */
     boolean read(byte[] key, long leastIndex, long ageMillisMax) {
         found = store.read(key, leastIndex);
         if (found == null) {
@@ -49,18 +42,18 @@ final class LocalRead {
         return ageMillisMax == ANY_AGE || (ageMillis != UNKNOWN_AGE && ageMillis <= ageMillisMax);
     }
 
-    /** Whether the data are known to be no older than that, now. */
+    /** Whether the applied data is known to be at most this old. */
     boolean isWithin(long ageMillisMax) {
         long age = ageMillisNow();
         return age != UNKNOWN_AGE && age <= ageMillisMax;
     }
 
-    /** Age of the data at most, now; or {@link #UNKNOWN_AGE}. */
+    /** An upper bound on the current age of the applied data, or {@link #UNKNOWN_AGE}. */
     long ageMillisNow() {
         return ageMillis(store.appliedIndex());
     }
 
-    /** Real time passes faster than on a slow clock: what the clock shows is stretched, and rounded up. */
+    /** The local clock may run slow, so the measured age is increased by the maximum drift and rounded up. */
     private long ageMillis(long appliedIndex) {
         Freshness freshness = published.get();
         OptionalLong since = freshness == null ? OptionalLong.empty() : freshness.sinceNanos(appliedIndex);
@@ -71,17 +64,17 @@ final class LocalRead {
         return Math.max(1, (long) Math.ceil(nanos / NANOS_PER_MILLI));
     }
 
-    /** The key with the value read; null if it is absent. */
+    /** The record that was read, or null if the key is absent. */
     byte[] keyValue() {
         return found.keyValue();
     }
 
-    /** Nothing after this index is in the value. */
+    /** The value reflects no log entry after this index. */
     long index() {
         return found.reflectedIndex();
     }
 
-    /** Age of the data of the last read at most, or {@link #UNKNOWN_AGE}. */
+    /** An upper bound on the age of the data in the last read, or {@link #UNKNOWN_AGE}. */
     long ageMillis() {
         return ageMillis;
     }

@@ -21,12 +21,12 @@ final class LongRead {
         return reply.found() != null && reply.found().size() > Limits.KEYS_A_REQUEST_MAX;
     }
 
-    /** Returns whether {@link #versions} has all keys. */
+    /** Encodes more keys until the budget is spent, and returns whether all are done. */
     boolean proceed(TurnBudget budget) {
         while (versions.size() < reply.found().size() && !budget.isSpent()) {
             KeyVersion version = TxnResultCodec.version(reply.found().get(versions.size()));
             versions.add(version);
-            // A message remembers its size, so this also shortens the last turn.
+            // Protobuf caches each size, so computing it now also shortens the turn that serializes the response.
             budget.spend(TurnBudget.ITEM_BYTES + version.getSerializedSize());
         }
         return versions.size() == reply.found().size();

@@ -23,7 +23,7 @@ final class ReadPrefetch implements GetsAhead.Listener {
         keyHashes[count++] = KeyHash.of(bytes, start, length);
     }
 
-    /** Of a key that is looked up later, with others. One instance takes these or {@link #onKey}, never both. */
+    /** Adds a key that will be looked up soon. Do not mix this with {@link #onKey} on one instance. */
     void add(DirectBuffer key) {
         keyHashes[count++] = KeyHash.of(key, 0, key.capacity());
         if (count == keyHashes.length) {

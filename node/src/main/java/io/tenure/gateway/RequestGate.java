@@ -17,8 +17,8 @@ import io.tenure.security.UserText;
 import io.tenure.security.Users;
 
 /**
- * Applies {@link Access} to one request at a time. It also notes which version of the users has admitted the request, because this
- * node may not have applied a revocation yet. Confined to the network thread.
+ * Authorizes one request at a time. It remembers which version of the user table it used, so that later stages can detect a
+ * revocation that this node had not applied yet. Confined to the network thread.
  */
 final class RequestGate {
     private static final Refusal NOT_A_NODE = new Refusal(false, "only a node may send a request for another caller");
@@ -58,7 +58,7 @@ final class RequestGate {
         return access.check(checked, action, needs);
     }
 
-    /** The version of the users that the last check has used, or an older one; {@link Users#ANY_VERSION} if the caller was no user. */
+    /** The version of the user table at the start of the last check, or {@link Users#ANY_VERSION} if the caller is not a user. */
     long usersVersion() {
         return usersVersion;
     }
@@ -72,12 +72,12 @@ final class RequestGate {
         return caller;
     }
 
-    /** Whether a check against this version still holds. */
+    /** Whether the user table is unchanged since a check against this version. */
     boolean isCurrent(long version) {
         return version == Users.ANY_VERSION || version == access.users().version();
     }
 
-    /** Whether the caller of the last check may see the numbers in a status. */
+    /** Whether the caller of the last check may see the metrics in a status response. */
     boolean isMonitor() {
         return access.refusal(caller.identity(), Needs.of(Privilege.MONITOR)) == null;
     }
@@ -90,7 +90,7 @@ final class RequestGate {
         return user == null ? SessionIds.NO_USER : user.number();
     }
 
-    /** Whether a connection may write under this session ID. If not, that is recorded. */
+    /** Whether a connection may write under this session ID. A refusal goes to the audit log. */
     boolean mayUse(Caller connection, long session) {
         Identity.Kind kind = connection.identity().kind();
         if (kind != Identity.Kind.USER && kind != Identity.Kind.MONITOR) {

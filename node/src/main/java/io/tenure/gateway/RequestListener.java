@@ -6,21 +6,14 @@ public interface RequestListener {
     /** A longer value is truncated before it is decoded. This is a little more than a statement of {@code dump.txt} shows. */
     int VALUE_BYTES_MAX = 8200;
 
-    /**
-     * Takes a place for the request at hand, if there is one: only then {@link #received} is to be told of it. Nothing is made
-     * of a request that would be left out.
-     */
+    /** Asks the rate limit for one statement. Format the request and call {@link #received} only if this returns true. */
     default boolean takesNext() {
         return true;
     }
 
-    /** So many keys of a large request are left out without being offered. */
+    /** Counts the keys of a large request that get no statement. */
     default void leaveOut(int count) {}
 
-    /**
-     * A request came in; on the network thread, so do not wait.
-     *
-     * @param value null if the operation has none
-     */
+    /** Must not block, because it runs on the network thread. {@code value} is null if the operation has none. */
     void received(String operation, String key, String value);
 }

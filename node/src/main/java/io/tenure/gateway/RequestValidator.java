@@ -36,7 +36,6 @@ final class RequestValidator {
         this.limits = limits;
     }
 
-    /** Reads a request; returns what is wrong with it, null if nothing is. */
     String read(ClientRequest request) {
         keyRead = null;
         write = null;
@@ -62,7 +61,7 @@ final class RequestValidator {
         };
     }
 
-    /** Reads a write in ASCII; as {@link #read(ClientRequest)}. */
+    /** Validates a write that was parsed without protobuf. Its key and value are known to be ASCII. */
     String read(SetFrame set) {
         keyRead = null;
         begin(Operation.SET, set.session(), set.birthIndex(), set.number());
@@ -72,12 +71,12 @@ final class RequestValidator {
         return wrongWithWrite();
     }
 
-    /** The write that the request asks for, and so the key that it changes; null if it changes none. */
+    /** The last validated request if it was a plain write, otherwise null. */
     Write write() {
         return write;
     }
 
-    /** The key that the request reads; null if it reads none. */
+    /** The key of the last validated request if it was a GET, otherwise null. */
     byte[] keyRead() {
         return keyRead;
     }
@@ -102,7 +101,7 @@ final class RequestValidator {
 
     private String reads(GetRequest get) {
         keyRead = ByteStrings.of(get.getKey());
-        // What was written when longer keys were allowed stays readable.
+        // The fixed limit applies, so that a key stays readable after the configured limit is lowered.
         String wrong = Limits.tooLong("key", keyRead.length, Limits.KEY_BYTES_MAX);
         wrong = wrong == null && !get.getAnyBytes() ? notText("key", get.getKey()) : wrong;
         return wrong == null ? wrongWithMode(get) : wrong;
@@ -172,7 +171,6 @@ final class RequestValidator {
                 "bound", Math.max(span.getStart().size(), span.getEnd().size()), Limits.BOUND_BYTES_MAX);
     }
 
-    /** The keys that a scan or a watch reads. */
     static KeyInterval spanOf(KeySpan span) {
         return new KeyInterval(ByteStrings.of(span.getStart()), span.hasEnd() ? ByteStrings.of(span.getEnd()) : null);
     }
@@ -213,7 +211,7 @@ final class RequestValidator {
                 : null;
     }
 
-    /** Whether it matters to the client where the leader is; any node answers the other reads. */
+    /** Whether only the leader serves reads of this mode. */
     static boolean needsLeader(ReadMode mode) {
         return mode == ReadMode.LEASE || mode == ReadMode.QUORUM;
     }

@@ -67,12 +67,11 @@ final class Responses {
         this.sessionWindow = sessionWindow;
     }
 
-    /** Who answers. */
     int nodeId() {
         return cluster.nodeId();
     }
 
-    /** The node's status, of a node that does nothing yet before it has published one. */
+    /** The published status, or that of an idle follower if none has been published yet. */
     NodeStatus status() {
         NodeStatus status = published.get();
         return status == null ? BEFORE_FIRST : status;
@@ -181,7 +180,7 @@ final class Responses {
         return withKeyValue(reply.setIndex(read.index()).setAgeMillis(read.ageMillis()), shape, read.keyValue());
     }
 
-    /** No leader says that the data are as new as they must be, and by themselves they are not. */
+    /** Refuses a bounded-staleness read because the local data is too old and no leader has responded. */
     ClientReply tooOld(long requestId, Reply reply, long ageMillis) {
         String age = ageMillis == LocalRead.UNKNOWN_AGE
                 ? " does not know how stale its data is"
@@ -214,7 +213,7 @@ final class Responses {
             return reply.build();
         }
         ByteString value = TxnResultCodec.value(keyValue);
-        // Only a key with a revision can hold anything but text.
+        // A key without a revision was written in format 1, which holds only text.
         if (shape == Tickets.Shape.TEXT && KeyValue.revision(keyValue) > 0 && !value.isValidUtf8()) {
             return invalid(
                     reply.getId(),
@@ -282,7 +281,7 @@ final class Responses {
         };
     }
 
-    /** Only a monitor gets the numbers and the placement. {@code report} is null unless it was requested. */
+    /** Only a caller with the monitor privilege gets metrics and placement. {@code report} is null unless it was requested. */
     ClientReply nodeStatus(long requestId, List<SlowWrite> slowWrites, NodeReport report, boolean isMonitor) {
         NodeStatus status = status();
         long leftMillis =
@@ -350,7 +349,6 @@ final class Responses {
         return address == null ? answer : answer.setLeaderAddress(address.toString());
     }
 
-    /** Each outcome as clients hear it. */
     private Told told(io.tenure.raft.Outcome outcome) {
         String node = "node " + cluster.nodeId();
         return switch (outcome) {
@@ -367,7 +365,7 @@ final class Responses {
             case BEHIND ->
                 new Told(Outcome.NOT_CURRENT, node + " has not yet applied the log entries that the read must reflect");
             case DISK_FULL -> new Told(Outcome.DISK_FULL, diskFull());
-            // All clients know that name; the reason says which it is.
+            // Older clients know no outcome for full memory. The reason shows that the disk is not the problem.
             case MEMORY_FULL -> new Told(Outcome.DISK_FULL, status().memory().toString());
             case TARGET_UNKNOWN ->
                 new Told(
@@ -399,7 +397,7 @@ final class Responses {
                 : trouble;
     }
 
-    /** What keeps the node from taking all writes; empty if nothing does. */
+    /** Describes a shortage of disk space or memory, or returns the empty string. */
     private static String trouble(NodeStatus status) {
         String disk = status.disk().isFull() || status.disk().isScarce()
                 ? status.disk().toString()

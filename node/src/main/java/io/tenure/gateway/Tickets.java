@@ -9,7 +9,6 @@ import java.util.Arrays;
  * left, so responses never outnumber slots. A ticket is a slot and its use count, so a second response finds nothing.
  */
 final class Tickets {
-    /** The kind of request that a ticket belongs to. */
     enum Kind {
         WRITE,
         GET,
@@ -28,7 +27,7 @@ final class Tickets {
         MANY
     }
 
-    /** No ticket: the table is full. */
+    /** Returned instead of a ticket if the table is full. */
     static final long NONE = -1;
 
     private static final int SLOT_BITS = 24;
@@ -67,7 +66,6 @@ final class Tickets {
         return clients.length - freeCount;
     }
 
-    /** Takes a ticket for the request, or {@link #NONE}. */
     long take(ClientGateway.Client client, long requestId, Kind kind, long nowNanos, long usersVersion) {
         if (freeCount == 0) {
             return NONE;
@@ -82,7 +80,7 @@ final class Tickets {
         return uses[slot] << SLOT_BITS | slot;
     }
 
-    /** The slot of a ticket that still waits, or -1. */
+    /** Returns the slot of a pending ticket, or -1 if the ticket has been released. */
     int find(long ticket) {
         int slot = (int) (ticket & ((1 << SLOT_BITS) - 1));
         boolean waits = slot < clients.length && clients[slot] != null && uses[slot] == ticket >>> SLOT_BITS;
@@ -101,7 +99,6 @@ final class Tickets {
         return kinds[slot];
     }
 
-    /** Of a read. */
     Shape shape(int slot) {
         return shapes[slot];
     }
@@ -110,7 +107,7 @@ final class Tickets {
         shapes[find(ticket)] = shape;
     }
 
-    /** Of a read; null for all else. */
+    /** Returns null unless the request is a read. */
     ReadMode mode(int slot) {
         boolean isRead = kinds[slot] == Kind.GET || kinds[slot] == Kind.GET_SESSION || kinds[slot] == Kind.GET_BOUNDED;
         return isRead ? modes[slot] : null;
@@ -120,7 +117,7 @@ final class Tickets {
         modes[find(ticket)] = mode;
     }
 
-    /** The version of the users that has admitted the request. */
+    /** The version of the user table that authorized the request. */
     long usersVersion(int slot) {
         return usersVersions[slot];
     }
@@ -129,12 +126,12 @@ final class Tickets {
         return arrivedAtNanos[slot];
     }
 
-    /** Null unless the core has timed it. */
+    /** Returns null unless the Raft agent has sampled this write's timings. */
     CommitTimes times(int slot) {
         return times[slot];
     }
 
-    /** Dropped if its ticket waits no more. */
+    /** Ignores the timings of a ticket that has been released. */
     void setTimes(CommitTimes told) {
         int slot = find(told.ticket());
         if (slot >= 0) {
@@ -142,7 +139,6 @@ final class Tickets {
         }
     }
 
-    /** Gives the slot back. */
     void release(int slot) {
         clients[slot].tickets--;
         clients[slot] = null;

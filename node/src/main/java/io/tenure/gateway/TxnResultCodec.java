@@ -16,7 +16,7 @@ import io.tenure.storage.entry.KeyValue;
 public final class TxnResultCodec {
     private TxnResultCodec() {}
 
-    /** Of the transaction that came to stand at {@code index}. */
+    /** {@code index} is the transaction's log index, which becomes the revision of the keys that it changed. */
     public static TransactionReply encode(TxnResult verdict, long index) {
         TransactionReply.Builder reply = TransactionReply.newBuilder()
                 .setHeld(verdict.held())
@@ -55,7 +55,7 @@ public final class TxnResultCodec {
         return judged == VersionedValue.OWN_REVISION ? index : judged;
     }
 
-    /** Of a {@link KeyValue}, or null. */
+    /** Encodes a {@link KeyValue} record. Null means that the key is absent. */
     static KeyVersion version(byte[] keyValue) {
         return keyValue == null
                 ? KeyVersion.getDefaultInstance()

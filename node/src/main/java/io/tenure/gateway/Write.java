@@ -19,7 +19,7 @@ public final class Write implements Needs {
     private long number;
     private long revision;
 
-    /** Makes it another write, whose key and value are to follow. */
+    /** Resets this instance for the next write. The caller then wraps the key and the value. */
     public void begin(Operation newOperation, long newSession, long newBirthIndex, long newNumber) {
         operation = newOperation;
         session = newSession;
@@ -28,12 +28,12 @@ public final class Write implements Needs {
         revision = SetFrame.ANY_REVISION;
     }
 
-    /** Makes it a compare-and-set, unless that is {@link SetFrame#ANY_REVISION}. */
+    /** Makes the write a compare-and-set, unless the argument is {@link SetFrame#ANY_REVISION}. */
     public void onlyAt(long newRevision) {
         revision = newRevision;
     }
 
-    /** Whether it stands for a transaction: the key must have {@link #revision}. */
+    /** Whether the write applies only if the key has {@link #revision}. */
     public boolean isCompareAndSet() {
         return revision != SetFrame.ANY_REVISION;
     }
@@ -46,34 +46,33 @@ public final class Write implements Needs {
         return operation;
     }
 
-    /** As issued by a leader; not 0. */
+    /** The session ID, which a leader has issued. It is never 0. */
     public long session() {
         return session;
     }
 
-    /** As issued with the session. */
+    /** The leader's commit index when it opened the session. */
     public long birthIndex() {
         return birthIndex;
     }
 
-    /** Of the write within its session, from 1. */
+    /** The request number within the session, starting at 1. */
     public long number() {
         return number;
     }
 
-    /** The key that it changes, in UTF-8. */
     public UnsafeBuffer key() {
         return key;
     }
 
-    /** In UTF-8; empty if the operation has none. */
+    /** The value in UTF-8. It is empty if the operation has none. */
     public UnsafeBuffer value() {
         return value;
     }
 
     @Override
     public void declare(Visitor visitor) {
-        // The validator has wrapped an array.
+        // RequestValidator always wraps a byte array, so the key need not be copied.
         visitor.writes(UnsafeByteOperations.unsafeWrap(key.byteArray(), key.wrapAdjustment(), key.capacity()));
     }
 }

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
  * per turn, however many writes the turn has. Confined to the Raft agent's thread.
  */
 final class CommitTimer {
-    /** With more under way, later turns are taken for the last one that had room. */
+    /** If more turns than this have uncommitted entries, the later ones are counted as part of the last recorded turn. */
     static final int TURNS_MAX = 4096;
 
-    /** The entries of one turn. */
+    /** The timings that all entries appended in one turn share. */
     private static final class Turn {
         private long lastIndex;
         private long appendedAtNanos;
@@ -26,10 +26,10 @@ final class CommitTimer {
     private final Clock clock;
     private final Consumer<CommitTimes> recorder;
 
-    /** By number modulo its length; filled as it is needed. */
+    /** A ring that is indexed by turn number. Its elements are allocated on first use. */
     private final Turn[] turns = new Turn[TURNS_MAX];
 
-    // Numbers of the first turn that is not committed, not forced here, not on a majority, and not begun.
+    // The numbers of the first turn that is not committed, not synced locally, not on a majority, and not begun.
     private long uncommitted;
     private long unforced;
     private long unclosed;
@@ -48,7 +48,7 @@ final class CommitTimer {
         this.recorder = recorder;
     }
 
-    /** Another term has its leader, and so much is committed. */
+    /** Starts over for a new term. */
     void reset(long commitIndex) {
         forgetTurns();
         heldIndex = 0;
@@ -81,7 +81,7 @@ final class CommitTimer {
         heldIndex = index;
     }
 
-    /** A leader's turn is over, with these tickets ready for the applier. */
+    /** Reports the timings of the oldest write that this turn has committed, and starts timing the entries that it has appended. */
     void endTurn(long now, long logEnd, long commitIndex, List<Output.Ready> ready) {
         Output.Ready first = oldestWrite(ready);
         committedIndex = commitIndex;
@@ -104,7 +104,7 @@ final class CommitTimer {
         }
     }
 
-    /** Not an expiry, which is nobody's, nor a resend of what was committed before; null if there is none. */
+    /** Returns the first newly committed client write, or null. Expiry and retries of committed writes are skipped. */
     private Output.Ready oldestWrite(List<Output.Ready> ready) {
         for (int i = 0; i < ready.size(); i++) {
             if (ready.get(i).ticket() != Input.NO_TICKET && ready.get(i).index() > committedIndex) {
@@ -116,12 +116,12 @@ final class CommitTimer {
 
     private void append(long logEnd) {
         if (uncommitted == next) {
-            forgetTurns(); // So a quiet leader needs a single one.
+            forgetTurns(); // This way, a lightly loaded leader keeps reusing one Turn object.
         }
         if (next - uncommitted < TURNS_MAX) {
             int place = (int) (next++ % TURNS_MAX);
             turns[place] = turns[place] == null ? new Turn() : turns[place];
-            // The time of the turn is older than the requests that it has taken.
+            // Read the clock again, because requests may have arrived after the turn began.
             turns[place].appendedAtNanos = clock.nanoTime();
             turns[place].ownForceNanos = CommitTimes.NOT_FORCED;
         }

@@ -33,10 +33,10 @@ public record Dependencies(
         Executor background,
         Tls tls) {
     /**
-     * What the replica must know of the process's TLS.
+     * What the replica must know about the process's TLS.
      *
-     * @param dialsTls whether nobody can read its messages to peers on their way
-     * @param statusNumbers what to add to the numbers in the status, by name; any thread may call them
+     * @param dialsTls whether its outgoing peer connections are encrypted
+     * @param statusNumbers further metrics for status responses, by name; any thread may read them
      */
     public record Tls(boolean dialsTls, Map<String, LongSupplier> statusNumbers) {}
 
@@ -75,7 +75,7 @@ public record Dependencies(
     @FunctionalInterface
     public interface Links {
         /**
-         * Returns the way to send to the peers.
+         * Returns the sender for messages to the peers.
          *
          * @param known the data directory that each peer had when it last connected
          * @param peers receives their messages

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * decides, because an unapplied entry may have renewed a key. Confined to the Raft agent's thread.
  */
 final class Expiry {
-    /** 50,000 keys a second, in lines so short that writes of clients hardly wait behind them. */
+    /** With the pause, this deletes up to 50,000 keys per second, in entries small enough not to delay client writes. */
     private static final int KEYS_A_SWEEP = 250;
 
     private static final long SWEEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -39,7 +39,7 @@ final class Expiry {
     private long turnNanos;
     private long sweptNanos;
     private boolean hasDeadlines;
-    /** Where the sweep goes on, ahead of deletions that are not applied yet; null to begin anew. */
+    /** The next sweep continues after this key, to skip deletions that are not applied yet. Null starts from the beginning. */
     private byte[] sweptKey;
 
     Expiry(Raft raft, ExpiryIndex deadlines, Clock clock, Proposals proposals, Consumer<Input> step) {
@@ -51,7 +51,7 @@ final class Expiry {
         sweptNanos = clock.nanoTime();
     }
 
-    /** Brings cluster time up to the time of this turn's steps. */
+    /** Reports to the core whether any key has a TTL, which also advances the cluster time to {@code now}. */
     void beginTurn(long now) {
         turnNanos = now;
         boolean had = hasDeadlines;
@@ -62,14 +62,14 @@ final class Expiry {
     }
 
     /**
-     * What the deadlines of a request count from. It may have come after the turn began, during a pause even, and the time in between
-     * will be counted. Both parts are rounded up.
+     * The cluster time at which a request's TTL starts. It includes the time since this turn began, because the request may have
+     * arrived during a pause of this thread. Both parts are rounded up, so that no key expires early.
      */
     long arrivalMillis() {
         return raft.timeMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - turnNanos) + 2;
     }
 
-    /** When {@link #sweep} has something to do. */
+    /** The time of the next {@link #sweep}. */
     long dueNanos() {
         long firstMillis = deadlines.firstMillis();
         if (firstMillis == ExpiryIndex.NONE || raft.lease() == null) {
@@ -97,12 +97,12 @@ final class Expiry {
         }
     }
 
-    /** The core has not taken a line of deletions: the next sweep finds those keys again. */
+    /** Called if the core refuses an entry of deletions. The next sweep then finds those keys again. */
     void onRefused() {
         sweptKey = null;
     }
 
-    /** Appends the deletions of those that are overdue. No write of any of them may wait to be proposed. */
+    /** Appends deletions for the given keys that have expired. The caller must first propose any encoded writes to these keys. */
     void deleteOverdue(List<ByteString> keys, PendingState pendingState) {
         if (!hasDeadlines || raft.lease() == null || !pendingState.catchUp()) {
             return;

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The queues and counters between the Raft agent and the log stage. */
 final class LogQueues {
-    /** Each write contains everything that accumulated in one turn or more. */
+    /** A short queue is enough, because each disk write takes everything that has accumulated. */
     private static final int PERSISTS_MAX = 8;
 
-    /** At most two reads for each peer, and the chunks of one snapshot. */
+    /** Enough for two log reads per peer and the chunks of one snapshot. */
     private static final int DISK_TASKS_MAX = 128;
 
     final Inbox<Persist> persists;

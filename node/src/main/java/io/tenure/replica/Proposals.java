@@ -22,13 +22,13 @@ import org.agrona.collections.LongHashSet;
  * the Raft agent's thread.
  */
 final class Proposals {
-    /** Bytes of lines encoded before they are proposed, and may be refused as BUSY. */
+    /** A batch is proposed once it has this size, which limits the wasted encoding if the core refuses it. */
     private static final int ENCODED_BYTES_MAX = 4 << 20;
 
-    /** Writes that add nothing may be under way with so much of the data's room though that is taken. */
+    /** When memory is full, writes that do not grow the data may still be in flight, up to the memory limit divided by this. */
     private static final int SPARE_SHARE = 8;
 
-    /** Hashes of keys that are kept; a large set takes long to clear ever after. */
+    /** Limits {@link #keyHashes}, because a hash set that has grown once is slow to clear from then on. */
     private static final int KEYS_MAX = 256;
 
     private final Raft raft;
@@ -40,10 +40,10 @@ final class Proposals {
     private final LongHashSet names = new LongHashSet();
     private final LongHashSet keyHashes = new LongHashSet();
 
-    /** Whether keys are changed that are not among {@link #keyHashes}, as those of plain SETs never are. */
+    /** Whether the batch changes keys that are not in {@link #keyHashes}. The keys of plain SETs are never tracked. */
     private boolean hasOtherKeys;
 
-    /** Of what was encoded, or more: what the data may still grow by. */
+    /** How much the data may still grow, after subtracting the writes in this batch. */
     private long leftBytes;
 
     private boolean takesOnlyDeletions;
@@ -70,14 +70,14 @@ final class Proposals {
         return large != null;
     }
 
-    /** Goes on with a large write for as long as the turn's budget lasts, and proposes it when it is encoded. */
+    /** Continues to encode a large write until the turn's budget is spent, and proposes it once it is complete. */
     void continueEncoding() {
         LargeWrite write = large;
         if (write == null) {
             return;
         }
         if (raft.currentTerm() != write.term()) {
-            // It was evaluated against the log of another term.
+            // The write was evaluated against the log of an earlier term, which may have changed.
             large = null;
             encoder.begin();
             refusals.refuse(write.ticket(), Outcome.NOT_LEADER);
@@ -96,7 +96,7 @@ final class Proposals {
         continueEncoding();
     }
 
-    /** Proposes what was encoded. */
+    /** Passes the encoded batch to the core. */
     void propose() {
         if (encoder.count() == 0) {
             return;
@@ -111,14 +111,14 @@ final class Proposals {
         hasOtherKeys = false;
     }
 
-    /** Before a request is looked up in the session table. Names that merely collide cost an early proposal, nothing else. */
+    /** Proposes the batch if it may contain this request ID, so that the session table sees it. A hash collision is harmless. */
     void proposeIfNamed(long session, long number) {
         if (!names.isEmpty() && names.contains(nameHash(session, number))) {
             propose();
         }
     }
 
-    /** Call it before a key is looked up in the pending state. */
+    /** Proposes the batch if it may change this key, so that the pending state sees the change. */
     void proposeIfChanging(long keyHash) {
         if (hasOtherKeys || keyHashes.contains(keyHash)) {
             propose();
@@ -145,7 +145,7 @@ final class Proposals {
         onAdded(ticket, write.session(), write.number());
     }
 
-    /** A SET whose condition has held. */
+    /** Adds a compare-and-set whose condition has succeeded. */
     void addJudged(long ticket, Write write, long keyHash) {
         long sessionTag = SessionTag.judged(write.session(), true);
         encoder.append(write.operation(), write.key(), write.value(), sessionTag, write.number(), raft.currentTerm());
@@ -156,7 +156,7 @@ final class Proposals {
         onAdded(ticket, write.session(), write.number());
     }
 
-    /** The effects of a client's transaction. */
+    /** Adds the effects of a transaction. */
     void add(long ticket, List<Change> changes, long sessionTag, long number) {
         long bytes = 0;
         for (int i = 0; i < changes.size(); i++) {
@@ -170,7 +170,7 @@ final class Proposals {
         budget.spend(bytes);
     }
 
-    /** Encodes the whole line in this call. */
+    /** Adds an entry and encodes it in this call, whatever its size is. */
     void addAtOnce(long ticket, List<Change> changes, long sessionTag, long number) {
         encoder.append(changes, sessionTag, number, raft.currentTerm());
         hasOtherKeys |= keyHashes.size() + changes.size() > KEYS_MAX;
@@ -188,7 +188,7 @@ final class Proposals {
         }
     }
 
-    /** Takes room for values of so many bytes if there is plenty; else {@link #takeLastRoom} decides. What sets no value always has room. */
+    /** Reserves memory for a write if the limit is not near. Otherwise returns false, and {@link #takeLastRoom} decides. */
     boolean takeRoom(long addedBytes) {
         if (encoder.count() == 0) {
             leftBytes = memoryLeftBytes();
@@ -200,8 +200,8 @@ final class Proposals {
     }
 
     /**
-     * Why the members have no room for the write; null if they have. Memory takes one that does not make the data grow a little longer; it adds
-     * something for a while, too.
+     * Reserves memory near the limit, and returns the refusal or null. Only a write that does not grow the data is accepted. Even
+     * those are limited, because each needs memory until it is applied.
      */
     Outcome takeLastRoom(long addedBytes, boolean grows) {
         if (takesOnlyDeletions) {
@@ -218,7 +218,7 @@ final class Proposals {
         return waits ? Outcome.BUSY : Outcome.MEMORY_FULL;
     }
 
-    /** The core counts a line under way by its length, but it may be all key, and a key stands in the tree twice more. */
+    /** The core counts an unapplied entry by its length. Once applied it can need several times that, because the trees copy its key. */
     private long memoryLeftBytes() {
         long left = raft.memoryLeftBytes();
         MemoryUse use = raft.memoryUse();

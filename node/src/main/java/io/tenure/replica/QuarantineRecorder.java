@@ -60,7 +60,7 @@ final class QuarantineRecorder implements Stage {
             file.write(cause, incarnation);
             quarantine.onRecorded();
         } catch (DiskFullException e) {
-            // The log stage keeps taking turns to look at the free space.
+            // This is retried, because the log stage keeps running turns to check the free space.
             LOGGER.debug("the refusal will be recorded once the disk has free space: {}", e.getMessage());
         } catch (IOException e) {
             throw JournalFailure.of("record that this node is refused", settings.nodeFolder(), e);

@@ -53,7 +53,7 @@ final class RaftAgent implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftAgent.class);
     private static final int REQUESTS_A_TURN = 4096;
 
-    /** Until then members may just be starting, or say why they don't speak with this node. */
+    /** The warning about silent members waits for this many election timeouts, because they may just be starting. */
     private static final int AWAITED_TIMES_MIN = 5;
 
     private final Raft raft;
@@ -71,13 +71,13 @@ final class RaftAgent implements Stage {
     private final LeadershipRecorder leadership;
     private final UserLines userLines;
 
-    /** What a peer has sent that is nothing for the core. */
+    /** A peer message that bypasses the core: repair, the consistency check, or a ping. */
     private record Aside(int from, PeerMessage message) {}
 
     private final List<Input> inputs = new ArrayList<>();
     private final List<Aside> asides = new ArrayList<>();
     private final ClientRequests requests;
-    /** Answers of this turn; they wait for {@link #publishLease}, as everything does. */
+    /** The responses of this turn. Like all output, they are sent only after {@link #publishLease}. */
     private final List<Response> replies = new ArrayList<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
@@ -86,16 +86,16 @@ final class RaftAgent implements Stage {
     private long persistedSeq;
     private Lease publishedLease;
     private long appliedIndex;
-    /** Up to here the session table has what the log holds. */
+    /** The session table includes the log entries up to this index. */
     private long notedIndex;
 
     private EntryId installedLast;
-    /** Members that the log has last told to be waited for. */
+    /** The silent members that the last warning named. */
     private List<Integer> awaited = List.of();
-    /** Elections that did not begin as members are waited for. */
+    /** How many elections did not start because members had not responded. */
     private int awaitedTimes;
 
-    /** What earlier turns have for the applier, which had no room for it; null if there is nothing. */
+    /** The output of earlier turns that did not fit into the applier's queue, or null. */
     private Output waitingForApplier;
 
     private DiskSpace disk = DiskSpace.UNKNOWN;
@@ -143,17 +143,16 @@ final class RaftAgent implements Stage {
         publishStatus();
     }
 
-    /** The core, to look at between turns. */
+    /** Inspect the core only between turns. */
     Raft raft() {
         return raft;
     }
 
-    /** What is counted of the core. */
     RaftMeter meter() {
         return meter;
     }
 
-    /** Done once the core was told to stop, leads no more, and all it had to say of that has left. */
+    /** Completes after {@link Input.Stop}, once this node has given up leadership and sent its last messages. */
     CompletableFuture<Void> resigned() {
         return resigned;
     }
@@ -174,14 +173,14 @@ final class RaftAgent implements Stage {
         takeInputs();
         now = clock.nanoTime();
         meter.beginTurn(now);
-        // Before the inputs: an answer must not speak of what this turn is only about to commit.
+        // These come before the inputs, so that a response never refers to entries that this turn is about to commit.
         asides.forEach(this::answer);
         asides.clear();
         for (Input input : inputs) {
             step(input);
         }
         inputs.clear();
-        tickIfDue(); // First of all: who has just woken from a pause may lead no more, and must not take writes in.
+        tickIfDue(); // After a long pause, a leader must step down before it accepts writes.
         takeRequests();
         takeAdminRequests();
         if (takesRequests()) {
@@ -205,7 +204,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Whether a turn has work right away; a consumer that is full wakes this stage when it has space again. */
+    /** Whether another turn is needed at once. A consumer with a full queue wakes this stage when it has capacity again. */
     private boolean somethingWaits() {
         boolean clientsWait = (!queues.clients().requests().isEmpty()
                         || !queues.clients().admin().isEmpty()
@@ -218,7 +217,7 @@ final class RaftAgent implements Stage {
     }
 
     private void takeInputs() {
-        // Read before the writes: those that waited for room are done before there is said to be room.
+        // Read this before persistedSeq, so the core sees a blocked write complete before it sees free space.
         DiskSpace space = queues.log().disk.get();
         long persisted = queues.log().persistedSeq.get();
         if (persisted > persistedSeq) {
@@ -233,7 +232,7 @@ final class RaftAgent implements Stage {
         }
         if (!space.equals(disk)) {
             if (space.isFull() && !disk.isFull()) {
-                // What fills it may be this node's own log, which only a snapshot lets go.
+                // This node's own log may be filling the disk, and only a snapshot can free it.
                 snapshots.onWanted(raft.commitIndex());
             }
             if (space.room() != disk.room()) {
@@ -248,7 +247,7 @@ final class RaftAgent implements Stage {
         if (queues.log().wantedSnapshot.get() > 0) {
             snapshots.onWanted(queues.log().wantedSnapshot.getAndSet(0));
         }
-        // Before hints about links: a late message of a dead leader would else pass for a sign of life.
+        // Messages come before link events. Otherwise a dead leader's last message would make it seem alive.
         queues.peers().drain(this::receive, RaftQueues.PEER_MESSAGES_MAX);
         queues.events().drain(inputs::add, RaftQueues.EVENTS_MAX);
     }
@@ -267,8 +266,8 @@ final class RaftAgent implements Stage {
 
     private void answer(Aside aside) {
         if (aside.message instanceof RepairMessage.Request request) {
-            // What is committed is looked up before it is read, and only as far as the journal has it: a committed
-            // entry that waits to be written may find another one in its place there.
+            // Offer only entries that are both committed and synced here. Where a committed entry is not written yet,
+            // the file may still hold an entry from an older term.
             long committed = Math.min(raft.commitIndex(), raft.durableIndex());
             queues.log().repairs.ask(new PeerRepairs.Question(aside.from, request, committed));
             snapshots.onWanted(request.lowestIndex());
@@ -291,7 +290,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** A snapshot has taken the place of the log: the session table is the snapshot's, before anything else is looked up. */
+    /** If a snapshot has replaced the log, restores the session table from it before the next request is looked up. */
     private void noteInstalled() {
         EntryId installed = raft.installed();
         if (installed == null || installed.equals(installedLast)) {
@@ -326,10 +325,7 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /**
-     * Clients wait while a consumer downstream has no room: nothing is taken in that could not be handed on. They wait as well
-     * while leadership is on its way to another node, in their ring, in order and within its bounds.
-     */
+    /** Requests stay in the ring while a downstream queue is full, or while leadership is being transferred. */
     private void takeRequests() {
         if (takesRequests()) {
             requests.take(now, queues.clients().requests(), REQUESTS_A_TURN);
@@ -368,7 +364,7 @@ final class RaftAgent implements Stage {
         sessions.onCommit(raft.commitIndex());
         queues.log().time.offer(raft.durableTime());
         if (handOverPersists()) {
-            // Only behind the writes: a noted commit length must not be about an entry that still waits to be replaced.
+            // The commit index follows the writes, so that on disk it never covers an entry that is yet to be replaced.
             queues.log().commitIndex.set(raft.commitIndex());
         }
         handOverMessages(output);
@@ -427,14 +423,14 @@ final class RaftAgent implements Stage {
         }
     }
 
-    /** Readers see a lease end before anybody learns of what ended it (docs/internals/lease.md, 8.1). */
+    /** Local reads must see the end of a lease before any message lets another node lead (docs/internals/lease.md, 8.1). */
     private void publishLease() {
         Lease lease = raft.lease();
         if (lease == null ? publishedLease != null : !lease.equals(publishedLease)) {
             publishedLease = lease;
             published.lease.set(lease);
         }
-        // The keys of new entries must be in limbo here before the leader learns that this node has them.
+        // The read lease must exclude the keys of new entries before this node acknowledges those entries.
         Lease readLease = raft.readLease();
         if (!Objects.equals(readLease, published.readLease.get())) {
             published.readLease.set(readLease);
@@ -454,7 +450,7 @@ final class RaftAgent implements Stage {
                 NodeStatus.of(raft, publishedLease, queues.log().disk.get()));
     }
 
-    /** Whether the journal has everything now. */
+    /** Returns whether all pending disk writes fit into the log stage's queue. */
     private boolean handOverPersists() {
         while (queues.log().persists.hasRoom()) {
             Persist persist = raft.takePersist();
@@ -501,7 +497,7 @@ final class RaftAgent implements Stage {
         }
         if (!queues.applier().hasRoom()) {
             if (waitingForApplier == null) {
-                // Without the messages and all else that has left already.
+                // Keep only the applier's part, because the rest of the output has been delivered.
                 waitingForApplier = new Output();
                 waitingForApplier.addStateChanges(latest);
             }
@@ -561,7 +557,7 @@ final class RaftAgent implements Stage {
         if (queues.log().diskTasks.offer(task)) {
             return;
         }
-        // No room: as if the disk had nothing. A piece of a snapshot that is lost here is sent again.
+        // The queue is full, so report the task as failed. The leader sends a lost snapshot chunk again.
         if (task instanceof Output.Fetch fetch) {
             inputs.add(new Input.Fetched(fetch.peer(), fetch.firstIndex(), List.of()));
         } else if (task instanceof Output.SnapshotFetch fetch) {

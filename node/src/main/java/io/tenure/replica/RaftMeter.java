@@ -23,11 +23,11 @@ import java.util.SortedMap;
 public final class RaftMeter {
     /** Why a leader lost its lease. */
     public enum Gap {
-        /** No majority renewed it in time. */
+        /** No majority renewed the lease in time. */
         EXPIRED,
-        /** It gave it up for a successor. */
+        /** The leader released the lease to transfer leadership. */
         TRANSFER,
-        /** It heard of a later term, or gave up office. */
+        /** The leader saw a later term, or stepped down. */
         DEPOSED
     }
 
@@ -41,7 +41,7 @@ public final class RaftMeter {
     private final CountsByNode holderSuspensions = new CountsByNode();
     private final CountsByNode sendFailures = new CountsByNode();
 
-    /** By slot in {@link #configuration}. */
+    /** The last synced index of each member, by its position in {@link #configuration}. */
     private long[] durableIndexes = {};
 
     private Configuration configuration;
@@ -72,7 +72,7 @@ public final class RaftMeter {
         isRejoining = raft.isRejoining();
     }
 
-    /** A timer that is served late tells of a pause: of the collector, of the machine, or of a thread with too much to do. */
+    /** Measures how late timers fire, which reveals GC pauses, stalls of the machine and an overloaded thread. */
     void beginTurn(long now) {
         long dueNanos = Math.max(raft.wakeAtNanos(), turnNanos);
         if (hasHadTurn && now >= dueNanos) {
@@ -85,7 +85,7 @@ public final class RaftMeter {
         turnNanos = now;
     }
 
-    /** After the core has taken it in. */
+    /** Call it after the core has processed the input. */
     void onStep(Input input) {
         if (raft.role() != Role.LEADER) {
             return;
@@ -170,12 +170,12 @@ public final class RaftMeter {
         }
     }
 
-    /** For how long in all entries that a majority had were waiting for this holder of a read lease. */
+    /** The total time for which entries on a majority still waited for this holder of a read lease. */
     public long holderDelayNanos(int holder) {
         return holderDelayNanos.of(holder);
     }
 
-    /** How often this holder has delayed a commit for so long that it got no grants for a while. */
+    /** How often this node's read lease was suspended because it delayed a commit for too long. */
     public long holderSuspensions(int holder) {
         return holderSuspensions.of(holder);
     }

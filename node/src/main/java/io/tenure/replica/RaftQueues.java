@@ -21,7 +21,7 @@ record RaftQueues(
         ClientQueues clients,
         LogQueues log,
         Inbox<ApplyBatch> applier) {
-    /** For each peer. A leader has at most half as many messages with entries in flight. */
+    /** The queue length for each peer. A leader has at most half as many messages with entries in flight. */
     static final int PEER_MESSAGES_MAX = 512;
 
     static final int EVENTS_MAX = 256;

@@ -25,12 +25,12 @@ final class Replay implements JournalVisitor {
     private final Applier applier;
     private final StoreLoader filling;
     private long committedBytes;
-    /** Committed, and not applied yet: keys of many entries are quicker to find together. */
+    /** Committed entries that wait to be applied as a batch, which is faster than one at a time. */
     private final List<Entry> entries = new ArrayList<>();
 
     private long firstIndex;
     private long bytes;
-    /** Of the snapshot whose values are being loaded; 0 if they are there, or there is none. */
+    /** The last index of the snapshot that is being loaded, or 0 if none is. */
     private long snapshotIndex;
 
     private TimeReading snapshotTime = TimeReading.ZERO;
@@ -43,7 +43,7 @@ final class Replay implements JournalVisitor {
                 store, background, () -> new StorageException("Can't start: " + StoreLoader.heapTooSmall()));
     }
 
-    /** Opens the journal of a node, which builds all of this. */
+    /** Opens the journal, and replays its snapshot and entries. */
     Journal openJournal(Settings settings, Dependencies dependencies) {
         store.beginCatchingUp();
         Journal journal = Journal.open(
@@ -65,7 +65,7 @@ final class Replay implements JournalVisitor {
         return journal;
     }
 
-    /** Cluster time as far as the snapshot tells it for a log that ends in that term: under a later leader it may have gone back. */
+    /** The snapshot's cluster time, or zero if the log ends in a later term, whose leader may have set the time back. */
     TimeReading time(long lastTerm) {
         return TimeReading.of(TimeReading.ZERO.term(), snapshotTime.term() == lastTerm ? snapshotTime.millis() : 0);
     }

@@ -32,10 +32,10 @@ public final class ReplicaRepair {
     private final Stage stage;
 
     /**
-     * Takes the folder, and looks for what it lacks.
+     * Locks the data directory, and finds its corrupt or missing data.
      *
-     * @param lastIndex last entry that was durable here when this process came upon the damage; 0 if it does not know
-     * @throws io.tenure.storage.format.StorageException if peers can't help; the message says what to do
+     * @param lastIndex the last durable index when this process found the corruption, or 0 if unknown
+     * @throws io.tenure.storage.format.StorageException if peers cannot repair it; the message says what to do
      */
     public ReplicaRepair(Settings settings, Dependencies dependencies, long lastIndex, Runnable done) {
         RepairMembers members = new RepairMembers(settings.nodeId(), StoredMembers.read(settings, dependencies.disk()));
@@ -44,7 +44,7 @@ public final class ReplicaRepair {
             throw refusal.failure(cause, settings.nodeId());
         });
         boolean isAlone = members.others().isEmpty();
-        // Alone, it has nobody to break its word to.
+        // A single member has given no votes or lease promises to others, so losing them is safe.
         HardState forgotten = isAlone
                 ? HardState.INITIAL
                 : HardState.forgotten(dependencies.bounds().leaseMillisMax());
@@ -89,7 +89,7 @@ public final class ReplicaRepair {
         stage = new QuarantineRecorder(repairing, quarantine, refusal, settings, repair.incarnation(), () -> true);
     }
 
-    /** Entries of peers come without the time of their leader, which may have gone back. The next leader or voter tells it. */
+    /** Repaired entries may come from a leader that set the cluster time back, so the node must learn that time again. */
     private static void forgetTime(Settings settings, Dependencies dependencies, Repair repair) {
         try {
             new TimeFile(dependencies.disk(), settings.nodeFolder()).delete();
@@ -99,7 +99,6 @@ public final class ReplicaRepair {
         }
     }
 
-    /** The only stage. */
     public Replica.Part repairStage() {
         return new Replica.Part(stage, wakeup);
     }

@@ -55,7 +55,7 @@ final class ReplicaStorage {
 
     private static final int SNAPSHOT_TASKS_MAX = 64;
 
-    /** A backup is sent at the rate limit for snapshots divided by this, to spare the latency of writes. */
+    /** Backups are limited to the snapshot rate divided by this, to protect the latency of writes. */
     private static final int BACKUP_RATE_SHARE = 8;
 
     private static final long BACKUP_BYTES_PER_SECOND_MIN = 1 << 20;
@@ -63,7 +63,7 @@ final class ReplicaStorage {
     /** Deletions may use disk space of up to the size of a snapshot divided by this. */
     private static final int DELETIONS_SHARE = 4;
 
-    /** Watches keep this much each of recent changes, older ones and queued entries, but at most a quarter of the log's window. */
+    /** The limit for each of the three buffers of watches: recent changes, older changes and queued entries. */
     private static final long HISTORY_BYTES_MAX = 4 << 20;
 
     private final Settings settings;
@@ -91,7 +91,7 @@ final class ReplicaStorage {
     /** Empty without the {@code security} setting. */
     final Optional<AuditLog> audit;
 
-    /** Only the applier's thread uses it. */
+    /** The members and users after the previous batch. Only the applier's thread uses it. */
     private ClusterState lastAppliedCluster = ClusterState.NONE;
 
     final Applier applier;
@@ -143,7 +143,7 @@ final class ReplicaStorage {
         queues.commitIndex.set(recovery.commitIndex());
         schedule = new SnapshotSchedule(
                 settings.snapshots().everyLogBytes(),
-                0, // The Raft agent sets the share once it knows the members.
+                0, // The Raft agent sets this node's delay once it knows the members.
                 recovery.snapshot(),
                 journal.snapshotBytes(),
                 replay.committedBytes());
@@ -171,7 +171,7 @@ final class ReplicaStorage {
         return published.status.get().lastIndex() == 0;
     }
 
-    /** Such a node would acknowledge writes without any connection. */
+    /** The only voter could commit writes even while its peers refuse it, so a quarantine must stop it. */
     private boolean isOnlyVoter() {
         return published.members.get().current().isQuorum(id -> id == settings.nodeId());
     }
@@ -181,14 +181,14 @@ final class ReplicaStorage {
         wakeups.log.wake();
     }
 
-    @SuppressWarnings("ReferenceEquality") // This runs for each batch, and an equal state does no harm.
+    @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and a needless wake-up is harmless.
     private void onApplied(long firstIndex, List<Entry> entries, boolean leader) {
         history.onApplied(firstIndex, entries);
         dump.applied(firstIndex, entries, leader);
         ClusterState cluster = store.cluster();
         if (cluster != lastAppliedCluster) {
             lastAppliedCluster = cluster;
-            wakeups.gateway.wake(); // It closes the connections of removed users.
+            wakeups.gateway.wake(); // The gateway closes the connections of removed users.
         }
     }
 

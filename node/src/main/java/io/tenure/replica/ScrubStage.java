@@ -18,7 +18,7 @@ final class ScrubStage implements Stage {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScrubStage.class);
     private static final int STEP_BYTES = 64 << 10;
 
-    /** From the beginning of one pass to that of the next it takes at least so many times as long as it takes to read. */
+    /** The interval between the starts of two passes is at least this many times the duration of a pass. */
     private static final long PERIOD_FACTOR = 4;
 
     private static final long TELL_AGAIN_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -35,8 +35,8 @@ final class ScrubStage implements Stage {
     private long toldNanos;
 
     /**
-     * Makes the stage; the first pass is due after the usual time, as the node has just read everything. Each pass begins with
-     * {@code verifyNotes}, for the small files that {@code scrub} does not read.
+     * The first pass waits a full interval, because startup has just read everything. Each pass begins with {@code verifyNotes},
+     * for the small files that {@code scrub} does not read.
      */
     ScrubStage(Scrub scrub, Runnable verifyNotes, Clock clock, SettingsScrub settings) {
         this.verifyNotes = verifyNotes;
@@ -46,7 +46,7 @@ final class ScrubStage implements Stage {
         this.dueNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.everyMillis());
     }
 
-    /** Times that everything was read and found good. Any thread. */
+    /** The number of complete passes that found no corruption. Any thread may call it. */
     long passes() {
         return passes.get();
     }
@@ -85,7 +85,7 @@ final class ScrubStage implements Stage {
         scrub.close();
     }
 
-    /** Time that what was read in this pass takes at the limit. */
+    /** How long the bytes read so far in this pass should take at the rate limit. */
     private long readNanos() {
         return (long) (scrub.bytes() * (double) TimeUnit.SECONDS.toNanos(1) / settings.bytesPerSecondMax());
     }
@@ -96,7 +96,7 @@ final class ScrubStage implements Stage {
         dueNanos = beginNanos
                 + Math.max(TimeUnit.MILLISECONDS.toNanos(settings.everyMillis()), PERIOD_FACTOR * readNanos());
         if (!scrub.judgedAll()) {
-            return; // It found nothing wrong in what it saw, but did not see all.
+            return; // An incomplete pass does not count, even though it found no corruption.
         }
         boolean first = passes.getAndIncrement() == 0;
         if (first || now - toldNanos >= TELL_AGAIN_NANOS) {

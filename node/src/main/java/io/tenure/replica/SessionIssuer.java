@@ -2,9 +2,9 @@ package io.tenure.replica;
 
 import io.tenure.security.SessionIds;
 
-/** Counts the sessions that a leader has issued in its term. Confined to the Raft agent's thread. */
+/** Issues session IDs that are unique within the leader's term. Confined to the Raft agent's thread. */
 final class SessionIssuer {
-    /** No ID is left in this term. */
+    /** Returned if no ID is left in this term. */
     static final long NONE = 0;
 
     private long term = -1;
@@ -26,7 +26,7 @@ final class SessionIssuer {
                 : SessionIds.of(owner, term, ++issuedToUsers);
     }
 
-    /** Whether users can only get sessions again in a new term. */
+    /** Whether this term's session IDs for users are used up, so that the leader must start a new term. */
     boolean isExhausted(long currentTerm) {
         return term == currentTerm && issuedToUsers == SessionIds.USER_COUNTER_MAX;
     }

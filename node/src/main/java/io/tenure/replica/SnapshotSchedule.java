@@ -15,36 +15,36 @@ import java.util.List;
  * outcome. Confined to the Raft agent's thread.
  */
 final class SnapshotSchedule {
-    /** Of the data: so much is worth a snapshot on a disk that is scarce. */
+    /** When disk space is low, a snapshot must free at least the size of the data divided by this. */
     private static final int WORTH_SHARE = 64;
 
     private final long everyLogBytes;
     private double lateShare;
     private long committedBytes;
-    /** Whether it is out of step with the other members' already. */
+    /** Whether this node's schedule is already offset from those of the other members. */
     private boolean inTurn;
 
     private long snapshotBytes;
-    /** The one that is being written, or waits to be adopted; null if none is. */
+    /** The last entry of the snapshot that is in progress, or null. */
     private EntryId ordered;
-    /** Last index of a snapshot that is there. */
+    /** The last index of the newest complete snapshot. */
     private long lastIndex;
 
     private long wantedIndex;
 
-    /** The most that the data came to on a scarce disk, since a snapshot was wanted for that. */
+    /** The peak size of the data since low disk space last triggered a snapshot. */
     private long scarceDataBytes;
-    /** Whether the last one was given up. */
+    /** Whether the last snapshot was abandoned. */
     private boolean gaveUp;
 
     /**
-     * Begins to count.
+     * Continues from the state that recovery found.
      *
-     * @param everyLogBytes bytes of log committed between two snapshots
-     * @param lateShare of what is between two snapshots, by which this node is later than its log alone would have it
-     * @param last the snapshot that recovery found, {@link EntryId#NONE} if there is none
-     * @param lastBytes its size
-     * @param committedBytes bytes of log committed since that one, as recovery found them
+     * @param everyLogBytes the amount of committed log between two snapshots
+     * @param lateShare the fraction of that amount by which this node delays its first snapshot
+     * @param last the last entry of the existing snapshot, or {@link EntryId#NONE}
+     * @param lastBytes the size of that snapshot
+     * @param committedBytes the amount of log committed after it
      */
     SnapshotSchedule(long everyLogBytes, double lateShare, EntryId last, long lastBytes, long committedBytes) {
         this.snapshotBytes = lastBytes;
@@ -55,27 +55,27 @@ final class SnapshotSchedule {
         this.committedBytes = committedBytes;
     }
 
-    /** The share for one of {@code members}: they are spread evenly, and never in step with one that has no share. */
+    /** Spreads the members' delays evenly over one interval. No member gets a delay of zero. */
     static double lateShare(int place, int members) {
         return (place + 0.5) / members;
     }
 
-    /** Takes this node's share from its position among the members. */
+    /** Derives this node's delay from its position among the members. */
     void follow(Configuration members, int self) {
         lateShare =
                 lateShare(Math.max(0, members.slotOf(self)), members.members().size());
     }
 
-    /** A snapshot that reaches this index is needed: by a damaged peer, or to make room on a full disk. */
+    /** Requests a snapshot that includes this index, for a peer's repair, for a backup, or to free disk space. */
     void onWanted(long index) {
         wantedIndex = Math.max(wantedIndex, index);
     }
 
-    /** The disk has just room for one. It is written if that frees something worth while: log, or keys that were deleted since the last. */
+    /** When disk space is low, requests a snapshot if it would free enough log or enough deleted keys. */
     void onDiskScarce(long logEnd, long dataBytes) {
         boolean hasShrunk = dataBytes < scarceDataBytes - scarceDataBytes / WORTH_SHARE;
         scarceDataBytes = Math.max(scarceDataBytes, dataBytes);
-        // After one that found no room, more log is no reason to try again.
+        // If the last snapshot did not fit on the disk, a longer log is no reason to try again.
         boolean freesLog = !gaveUp && committedBytes > dataBytes / WORTH_SHARE;
         if (ordered == null && wantedIndex <= lastIndex && (freesLog || hasShrunk)) {
             scarceDataBytes = dataBytes;
@@ -83,21 +83,22 @@ final class SnapshotSchedule {
         }
     }
 
-    /** A follower needs one that reaches this index. After one that was given up, the next in the usual time will have to do. */
+    /** Requests a snapshot for a follower. If the last one was abandoned, the follower waits for the next regular one. */
     void onWantedByFollower(long index) {
         if (!gaveUp) {
             onWanted(index);
         }
     }
 
-    /** Whether one that is needed can be made now. */
+    /** Whether a requested snapshot can start now. */
     boolean isWanted(long commitIndex) {
         return ordered == null && lastIndex < wantedIndex && wantedIndex <= commitIndex;
     }
 
-    /** Counts entries that are committed now, up to {@code commitIndex}; whether a snapshot is due after them.
+    /**
+     * Counts newly committed entries, and returns whether a snapshot is due after them.
      *
-     * @param isUntimely whether one would cost much memory just now: then it waits, for as much log again at most
+     * @param isUntimely whether a snapshot would need much memory now; that delays it by at most one interval
      */
     boolean isDue(List<Entry> committed, long commitIndex, boolean isUntimely) {
         for (Entry entry : committed) {
@@ -112,26 +113,25 @@ final class SnapshotSchedule {
         return inTurn ? usual : usual + Math.round(usual * lateShare);
     }
 
-    /** One is being written. */
     void onOrdered(EntryId last) {
         ordered = last;
         inTurn = true;
         committedBytes = 0;
     }
 
-    /** One was written, or given up ({@code bytes} 0): then the next is due after the usual time. */
+    /** Ends the snapshot in progress. {@code bytes} is 0 if it was abandoned. */
     void onWritten(EntryId last, long bytes) {
         if (last.equals(ordered)) {
             ordered = null;
             gaveUp = bytes == 0;
             snapshotBytes = bytes > 0 ? bytes : snapshotBytes;
             lastIndex = bytes > 0 ? Math.max(lastIndex, last.index()) : lastIndex;
-            // One that was given up is not tried again before it is asked for again.
+            // An abandoned snapshot is retried only on a new request.
             wantedIndex = 0;
         }
     }
 
-    /** A leader's snapshot has replaced everything. One that is being written is given up, but that is yet to be told. */
+    /** Restarts the schedule after a leader's snapshot was installed. A snapshot in progress still ends with {@link #onWritten}. */
     void onInstalled(EntryId last, long bytes) {
         snapshotBytes = bytes;
         lastIndex = Math.max(lastIndex, last.index());

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class SnapshotStage implements Stage {
     private static final int TURN_BYTES = 64 << 10;
-    /** A turn that took longer than this waited for the disk, not for a processor. */
+    /** Limits the pause after a turn. A longer turn was waiting for the disk, not using the CPU. */
     private static final long REST_NANOS_MAX = 10_000_000;
 
     /** A snapshot for a backup pauses this many times as long as it works, to spare the latency of writes. */
@@ -52,7 +52,7 @@ final class SnapshotStage implements Stage {
     private long pacedNanos;
     private volatile long writtenBytes;
 
-    /** The index that the latest backup needs, and the last index of the latest finished snapshot. */
+    /** The index that the latest backup needs. */
     private volatile long backupIndex;
 
     private long finishedIndex;
@@ -86,7 +86,7 @@ final class SnapshotStage implements Stage {
         this.written = written;
     }
 
-    /** Of the snapshot that is being written; 0 if none is. Any thread. */
+    /** The size so far of the snapshot in progress, or 0 if there is none. Any thread may call it. */
     long writtenBytes() {
         return writtenBytes;
     }
@@ -109,7 +109,7 @@ final class SnapshotStage implements Stage {
     @Override
     public int doWork() {
         if (loading == null && tasks.drain(this::take, 1) > 0) {
-            return 1; // There may be another one, whose wake-up was already used.
+            return 1; // One wake-up may have covered several tasks.
         }
         try {
             if (loading != null) {
@@ -124,7 +124,6 @@ final class SnapshotStage implements Stage {
         }
     }
 
-    /** The next one is due in the usual time. */
     private int giveUpForLackOfRoom() {
         try {
             giveUp();
@@ -134,7 +133,7 @@ final class SnapshotStage implements Stage {
         }
     }
 
-    /** What was not finished is dropped at the next start. */
+    /** Abandons a snapshot in progress. */
     @Override
     public void onClose() {
         try {
@@ -189,7 +188,7 @@ final class SnapshotStage implements Stage {
         long endNanos = clock.nanoTime();
         long tookNanos = endNanos - beginNanos;
         long dueNanos = (long) ((writer.bytes() - bytesBefore) * (double) NANOS_PER_SECOND / bytesPerSecondMax);
-        // Time that was lost is not made up for: that would be a burst.
+        // The writer never catches up on lost time, because a burst would delay the log's fsyncs.
         boolean isForBackup = finishedIndex < backupIndex
                 && backupIndex <= writing.header().last().index();
         long restNanos = Math.max(
@@ -198,7 +197,7 @@ final class SnapshotStage implements Stage {
         return restNanos > 0 ? 0 : 1;
     }
 
-    /** Writes a session or, after them, a value; false if there was none left. */
+    /** Writes the next session or, after all sessions, the next key. Returns false if nothing was left. */
     private boolean writeNext() throws IOException {
         if (sessions.hasNext()) {
             writer.session(sessions.next());
@@ -215,20 +214,20 @@ final class SnapshotStage implements Stage {
         writer.finish();
         finishedIndex = writing.header().last().index();
         writing.values().close();
-        applierWakeup.wake(); // It counts what the snapshot has held.
+        applierWakeup.wake(); // The applier can now free the memory that the snapshot has pinned.
         written.accept(new WrittenSnapshot(writing.header().last(), writer.bytes()));
         writing = null;
         writer = null;
         writtenBytes = 0;
     }
 
-    /** A snapshot came from the leader meanwhile, the disk is full, or the node stops. */
+    /** Abandons the snapshot in progress, because the leader has sent one, the disk is full, or the node stops. */
     private void giveUp() throws IOException {
         if (writing == null) {
             return;
         }
         writing.values().close();
-        applierWakeup.wake(); // It counts what the snapshot has held.
+        applierWakeup.wake(); // The applier can now free the memory that the snapshot has pinned.
         if (writer != null) {
             writer.abandon();
         }
@@ -257,7 +256,6 @@ final class SnapshotStage implements Stage {
         applierWakeup.wake();
     }
 
-    /** Fills the state machine. */
     private record Loading(StoreLoader filling) implements SnapshotVisitor {
         @Override
         public void begin(SnapshotHeader header) {
@@ -271,7 +269,7 @@ final class SnapshotStage implements Stage {
 
         @Override
         public void session(SessionRecord session) {
-            // The raft agent has them.
+            // The Raft agent restores the sessions itself.
         }
 
         @Override

@@ -22,19 +22,18 @@ final class StoreLoader {
     private final List<byte[]> values = new ArrayList<>();
     private long valueBytes;
 
-    /** Makes one whose methods throw {@code overfull} once the store holds more than the memory can. */
+    /** The methods throw the exception from {@code overfull} once the data exceeds the memory limit. */
     StoreLoader(StateMachine store, Executor background, Supplier<RuntimeException> overfull) {
         this.store = store;
         this.steps = new TaskPipeline(background, AHEAD_BYTES_MAX);
         this.overfull = overfull;
     }
 
-    /** About so many values of a snapshot follow. */
+    /** Sizes the table for about this many keys. */
     void expect(long count) {
         steps.add(0, () -> store.expect(count));
     }
 
-    /** A value of a snapshot. */
     void load(byte[] keyValue) {
         values.add(keyValue);
         valueBytes += keyValue.length;
@@ -43,10 +42,10 @@ final class StoreLoader {
         }
     }
 
-    /** These were all values of the snapshot at {@code index}. */
+    /** Completes the loading of the snapshot that ends at {@code index}. */
     void finishLoad(long index) {
         handOnValues();
-        // Nothing may follow in this step: an applier that waits is the table's writer from here on.
+        // This must be the last access to the store, because the applier may write to it from then on.
         steps.add(0, () -> store.finishLoad(index));
     }
 
@@ -57,18 +56,18 @@ final class StoreLoader {
         valueBytes = 0;
     }
 
-    /** Has the store written to after all before, with so many bytes. */
+    /** Queues a step that writes about this many bytes to the store. Steps run in order. */
     void write(long bytes, Runnable step) {
         steps.add(bytes, () -> {
             step.run();
-            // Writes clean by their number, so a few large ones leave more behind than they clean.
+            // Each write collects a fixed amount of garbage, so large writes leave more than they collect.
             if (!store.cleanUntilItFits()) {
                 throw overfull.get();
             }
         });
     }
 
-    /** Waits until the store has all that was handed on. */
+    /** Waits until all queued steps have run. */
     void finish() {
         steps.finish();
     }

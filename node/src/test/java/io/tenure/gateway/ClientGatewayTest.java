@@ -40,7 +40,7 @@ public class ClientGatewayTest {
     private final ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
 
     @Test
-    void aLeaseReadIsAnsweredOnTheSpot() {
+    void aLeaseReadIsServedWithoutTheCore() {
         node.lead(4);
         node.lease();
         node.map.put("name1", "Sam");
@@ -70,7 +70,7 @@ public class ClientGatewayTest {
         assertThat(node.received.size()).isEqualTo(33);
     }
 
-    /** There are more of them than one turn flushes, and each asks again at once. */
+    /** There are more watchers than one turn flushes, and each polls again at once. */
     @Test
     void busyWatchersDoNotKeepOtherRepliesWaiting() {
         node.lead(4);
@@ -130,7 +130,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aWriteGoesToTheCoreAndItsAnswerComesBack() {
+    void aWriteGoesToTheCoreAndItsResponseComesBack() {
         node.lead(4);
 
         node.gateway.onRequest(client, set(7, "name1", "Sam", 5));
@@ -170,7 +170,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void statusIsToldByAnyNode() {
+    void anyNodeReportsItsStatus() {
         node.follow(6, 2);
         node.gateway.onRequest(client, status(1));
         node.lead(7);
@@ -195,7 +195,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void statusIsToldBeforeTheCoreHasToldAnything() {
+    void statusWorksBeforeTheCoreHasPublishedOne() {
         node.gateway.onRequest(client, status(1));
 
         assertThat(connection.sent.get(0).getStatus().getRole()).isEqualTo("FOLLOWER");
@@ -228,7 +228,7 @@ public class ClientGatewayTest {
     @EnumSource(
             value = io.tenure.raft.Outcome.class,
             mode = EnumSource.Mode.MATCH_NONE,
-            names = "(TARGET|TRANSFER)_.*|LEADER_SILENT|BEHIND|MEMORY_FULL") // MemoryAnswersTest has the last one
+            names = "(TARGET|TRANSFER)_.*|LEADER_SILENT|BEHIND|MEMORY_FULL") // MemoryResponsesTest covers MEMORY_FULL.
     void eachOutcomeOfTheCoreHasItsNameOnTheWire(io.tenure.raft.Outcome outcome) {
         node.gateway.onRequest(client, set(1, "k", "v", 1));
         node.drainRing();
@@ -243,7 +243,7 @@ public class ClientGatewayTest {
     @EnumSource(
             value = io.tenure.raft.Outcome.class,
             names = {"LEADER_SILENT", "BEHIND"})
-    void whyTheDataMayBeTooOldIsTold(io.tenure.raft.Outcome outcome) {
+    void aStaleReadIsRefusedWithAReason(io.tenure.raft.Outcome outcome) {
         node.gateway.onRequest(client, get(1, "k"));
         node.drainRing();
 
@@ -255,7 +255,7 @@ public class ClientGatewayTest {
 
     @ParameterizedTest
     @EnumSource(value = io.tenure.raft.Outcome.class, mode = EnumSource.Mode.MATCH_ANY, names = "(TARGET|TRANSFER)_.*")
-    void whyLeadershipDoesNotMoveIsTold(io.tenure.raft.Outcome outcome) {
+    void aFailedTransferReportsItsReason(io.tenure.raft.Outcome outcome) {
         node.gateway.onRequest(client, transfer(1, 2));
         assertThat(node.transfers).hasSize(1);
         assertThat(node.transfers.get(0).target()).isEqualTo(2);
@@ -268,7 +268,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void whoeverLeadsAfterATransferIsTold() {
+    void aTransferReportsTheNewLeader() {
         node.gateway.onRequest(
                 client,
                 ClientRequest.newBuilder()
@@ -293,7 +293,7 @@ public class ClientGatewayTest {
 
     @ParameterizedTest
     @MethodSource
-    void whatIsWrongIsToldWithTheLimit(ClientRequest request, String reason) {
+    void anInvalidRequestIsRefusedWithTheReasonAndTheLimit(ClientRequest request, String reason) {
         node.lead(4);
         node.lease();
 
@@ -308,7 +308,7 @@ public class ClientGatewayTest {
         assertThat(node.received).as("no statement of an invalid request").containsExactly("GET still works");
     }
 
-    static Stream<Arguments> whatIsWrongIsToldWithTheLimit() {
+    static Stream<Arguments> anInvalidRequestIsRefusedWithTheReasonAndTheLimit() {
         ByteString notUtf8 = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
         ByteString loneSurrogate = ByteString.copyFrom(new byte[] {(byte) 0xed, (byte) 0xa0, (byte) 0x80});
         return Stream.of(
@@ -361,7 +361,7 @@ public class ClientGatewayTest {
     }
 
     @Test
-    void aLeaderTellsWhatItReceivesAndAFollowerDoesNot() {
+    void onlyTheLeaderReportsRequestsToTheDump() {
         node.follow(3, 0);
         node.gateway.onRequest(client, get(1, "a"));
         node.gateway.onRequest(client, set(2, "a", "b", 1));

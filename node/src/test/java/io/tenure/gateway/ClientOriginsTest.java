@@ -23,7 +23,7 @@ final class ClientOriginsTest {
     private final ClientOrigins origins = new ClientOrigins(Set.of(0, 1, 2)::contains);
 
     @Test
-    void clientsAreTakenTogetherByTheMemberNearestToThem() {
+    void clientsAreGroupedByTheirNearestMember() {
         origins.add(0, roundTrips(10, 20, 30), 30, 0);
         origins.add(0, roundTrips(14, 24, 34), 0, 10);
         origins.add(0, roundTrips(50, 20, 30), 5, 5);
@@ -43,7 +43,7 @@ final class ClientOriginsTest {
     }
 
     @Test
-    void theyAreForgottenThoughNobodyAsksAnythingMore() {
+    void oldRequestsDecayEvenWithoutNewOnes() {
         origins.add(0, roundTrips(10, 20, 30), 1_000, 0);
         origins.add(10 * MINUTE, roundTrips(20, 10, 30), 0, 0);
         assertThat(origins.groups())
@@ -52,14 +52,14 @@ final class ClientOriginsTest {
     }
 
     @Test
-    void whoIsIdleOrNearNobodyDoesNotCount() {
+    void idleClientsAndUnknownMembersAreIgnored() {
         origins.add(0, roundTrips(10, 20, 30), 0, 0);
         origins.add(0, List.of(roundTrip(7, 10)), 100, 100);
         assertThat(origins.groups()).isEmpty();
     }
 
     @Test
-    void onlyWhatTheNodeServedAsLeaderCounts() {
+    void onlyRequestsThatNeededThisLeaderCount() {
         GatewayFixture node = new GatewayFixture(new GatewayLimits(4096, 100, 8, 4, 1000));
         GatewayFixture.FakeConnection connection = new GatewayFixture.FakeConnection();
         ClientGateway.Client client = node.gateway.connect(GatewayFixture.CALLER, connection);
@@ -100,7 +100,7 @@ final class ClientOriginsTest {
                 .build();
     }
 
-    /** To nodes 0, 1 and 2. */
+    /** Returns the round trips to nodes 0, 1 and 2. */
     private static List<RoundTrip> roundTrips(long micros0, long micros1, long micros2) {
         return List.of(roundTrip(0, micros0), roundTrip(1, micros1), roundTrip(2, micros2));
     }

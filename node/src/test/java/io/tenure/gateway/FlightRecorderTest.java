@@ -13,7 +13,7 @@ final class FlightRecorderTest {
 
     private final FlightRecorder recorder = new FlightRecorder();
 
-    /** With a millisecond in the queue, and two to be applied. */
+    /** Records a write that spends 1 ms in the queue and 2 ms being applied. */
     private void write(long at, long index, long commitMillis, int closedBy) {
         long committedAt = at + (1 + commitMillis) * MILLI;
         recorder.onAnswered(
@@ -23,7 +23,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void ofEachSecondTheSlowestIsKept() {
+    void keepsTheSlowestWriteOfEachSecond() {
         write(-SECOND, 1, 10, 3);
         write(-SECOND + 100 * MILLI, 2, 30, 9);
         write(-SECOND + 200 * MILLI, 3, 20, 3);
@@ -41,7 +41,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void oldSecondsMakeRoom() {
+    void theOldestSecondIsEvicted() {
         for (int second = 0; second <= FlightRecorder.SECONDS_MAX; second++) {
             write(second * SECOND, second, 900 - second, 3);
         }
@@ -50,7 +50,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void aboutAHundredthIsSummedUp() {
+    void sumsUpAboutTheSlowestOnePercent() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100_000; i++) {
             long millis = random.nextInt(1000);
@@ -65,7 +65,7 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void whoCameAfterItsEntryIsCountedAndNotKept() {
+    void aRetryIsCountedButNotListedAsSlow() {
         recorder.onAnswered(50, new CommitTimes(0, 1, 40, 5, 60, 3), 70);
         assertThat(recorder.writes().counts()[0]).isEqualTo(1);
         assertThat(recorder.slowest(80)).isEmpty();

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the gateway does when there is too much. */
+/** The gateway's backpressure when it runs out of tickets or ring space. */
 class GatewayCapacityTest {
     private static final int TICKETS_MAX = 8;
     private static final int TICKETS_PER_CLIENT_MAX = 4;
@@ -26,7 +26,7 @@ class GatewayCapacityTest {
     private final ClientGateway.Client clientThree = node.gateway.connect(GatewayFixture.CALLER, three);
 
     @Test
-    void aClientWithManyRequestsUnderWayIsNotReadFromButNotRefused() {
+    void aClientAtItsInFlightLimitIsPausedButNotRefused() {
         write(clientOne, TICKETS_PER_CLIENT_MAX - 1);
         assertThat(one.isPaused).isFalse();
 
@@ -42,7 +42,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void withoutAPlaceARequestIsAnsweredBusyAndItsClientIsNotReadFrom() {
+    void withoutAFreeTicketAClientGetsBusyAndIsPaused() {
         write(clientOne, TICKETS_PER_CLIENT_MAX);
         write(clientTwo, TICKETS_PER_CLIENT_MAX);
 
@@ -77,9 +77,9 @@ class GatewayCapacityTest {
         assertThat(two.sent).as("no place was lost").isEmpty();
     }
 
-    /** Else answers on their way could outnumber the places of the ring that carries them. */
+    /** Otherwise the responses in flight could overflow their queue. */
     @Test
-    void whatAClientThatIsGoneAskedKeepsItsPlaceUntilItIsAnswered() {
+    void aDisconnectedClientKeepsItsTicketsUntilTheResponsesArrive() {
         write(clientOne, TICKETS_PER_CLIENT_MAX);
         write(clientTwo, TICKETS_PER_CLIENT_MAX);
         write(clientThree, 1);
@@ -98,7 +98,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void whatAClientAsksAfterItIsGoneIsNotHeard() {
+    void requestsAfterADisconnectAreIgnored() {
         node.gateway.disconnect(clientOne);
         node.gateway.disconnect(clientOne);
 
@@ -110,7 +110,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void anAnswerGivenTwiceIsSentOnce() {
+    void aDuplicateResponseIsSentOnce() {
         write(clientOne, 1);
         node.drainRing();
         long ticket = node.lastTicket;
@@ -135,7 +135,7 @@ class GatewayCapacityTest {
     }
 
     @Test
-    void aTurnFlushesEachClientOnceAndOnlyThoseAnswered() {
+    void aTurnFlushesOnlyClientsWithResponsesAndEachOnce() {
         write(clientOne, 3);
         write(clientTwo, 2);
         node.drainRing();
@@ -165,7 +165,7 @@ class GatewayCapacityTest {
 
     private void fillRing() {
         while (node.ring.offerRead(-1, ReadMode.QUORUM, 0, new byte[4000])) {
-            // Until there is no room.
+            // The loop's condition fills the ring.
         }
     }
 }

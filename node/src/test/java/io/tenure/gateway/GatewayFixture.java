@@ -43,7 +43,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
-/** Node 1 of three around a gateway: everything but the gateway is in the test's hands. */
+/** The gateway of node 1 in a cluster of three. The test plays all other stages. */
 public final class GatewayFixture {
     public static final Caller CALLER = new Caller(Caller.Port.CLIENT, "127.0.0.1:1", Identity.UNSECURED);
 
@@ -76,7 +76,7 @@ public final class GatewayFixture {
     int coreWakeups;
     public long lastTicket;
 
-    /** A connection that keeps what it is told. */
+    /** A connection that records the calls that it gets. */
     static final class FakeConnection implements ClientConnection {
         final List<ClientReply> sent = new ArrayList<>();
         int flushes;
@@ -231,12 +231,11 @@ public final class GatewayFixture {
         tickets.add(ticket);
     }
 
-    /** As {@link #reply}, with success. */
     public void done(long index, long session, String value) {
         reply(Outcome.DONE, index, session, value);
     }
 
-    /** Answers the oldest request taken, from this node leading in term 4, and has the gateway pass the answer on. */
+    /** Responds to the oldest drained request as the leader of term 4, and runs one turn of the gateway. */
     public void reply(Outcome outcome, long index, long session, String value) {
         replies.offer(new Reply(
                 tickets.remove(),

@@ -11,17 +11,16 @@ import java.util.function.Supplier;
 public final class LeaseReadSteps {
     private final LeaseRead read;
 
-    /** Makes a reader of these; keys hash as {@code keyHash} says. */
+    /** Every key has the hash {@code keyHash}. */
     public LeaseReadSteps(Supplier<Lease> published, StoreReader store, Clock clock, long keyHash) {
         read = new LeaseRead(published, store, clock, key -> keyHash);
     }
 
-    /** Begins to read {@code key}. */
     public void start(String key) {
         read.start(key.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Takes a step; false if that was the last. */
+    /** Runs the next step, and returns whether more steps follow. */
     public boolean advance() {
         return read.advance();
     }
@@ -31,7 +30,6 @@ public final class LeaseReadSteps {
         return read.keyValue() == null ? null : KeyValue.value(read.keyValue());
     }
 
-    /** The read itself, to look at. */
     public LeaseRead read() {
         return read;
     }

@@ -46,7 +46,7 @@ class LeaseReadTest {
             KeyHash::of);
 
     @Test
-    void aLeasedLeaderAnswersAlone() {
+    void aLeaderWithALeaseReadsLocally() {
         assertThat(read("x")).isTrue();
         assertThat(KeyValue.value(read.keyValue())).isEqualTo("old");
         assertThat(read.index()).isEqualTo(10);
@@ -54,20 +54,20 @@ class LeaseReadTest {
     }
 
     @Test
-    void anAbsentKeyIsAnAnswerToo() {
+    void aReadOfAnAbsentKeySucceeds() {
         assertThat(read("absent")).isTrue();
         assertThat(read.keyValue()).isNull();
     }
 
     @Test
-    void withoutALeaseThereIsNoAnswer() {
+    void aReadWithoutALeaseFails() {
         published = null;
 
         assertThat(read("x")).isFalse();
     }
 
     @Test
-    void theLeaseEndsAtItsEndNotAfterIt() {
+    void theEndOfALeaseIsExclusive() {
         nowNanos = END_NANOS - 1;
         assertThat(read("x")).isTrue();
 
@@ -101,7 +101,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void whatTheLeaseRestsOnMustBeApplied() {
+    void theMinimumIndexOfTheLeaseMustBeApplied() {
         appliedIndex = 9;
         assertThat(read("x")).isFalse();
 
@@ -118,9 +118,9 @@ class LeaseReadTest {
         assertThat(read("x")).isTrue();
     }
 
-    /** The lease is given up, then another leader commits; the read must not tell the old value. */
+    /** Once the lease is released, another leader may commit, so the read must not return the old value. */
     @Test
-    void aLeaseGivenUpBetweenAnyTwoStepsLeavesNoAnswer() {
+    void aReleaseBetweenAnyTwoStepsFailsTheRead() {
         for (int before = 0; before < STEPS; before++) {
             published = lease(4, 0, END_NANOS, 10);
             runSteps(before);
@@ -135,7 +135,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void aLeaseLostAndWonAgainBetweenAnyTwoStepsLeavesNoAnswerFromBefore() {
+    void aLeaseLostAndRegainedBetweenAnyTwoStepsFailsTheRead() {
         for (int before = 1; before < STEPS; before++) {
             for (Lease again : List.of(lease(5, 0, 9_000, 10), lease(4, 1, 9_000, 10))) {
                 published = lease(4, 0, END_NANOS, 10);
@@ -152,7 +152,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void aLeaseCutShortBetweenAnyTwoStepsIsAsShortAsItIsNow() {
+    void aLeaseShortenedBetweenAnyTwoStepsFailsTheRead() {
         nowNanos = 500;
         for (int before = 0; before < STEPS; before++) {
             published = lease(4, 0, END_NANOS, 10);
@@ -168,7 +168,7 @@ class LeaseReadTest {
     }
 
     @Test
-    void aRenewalBetweenAnyTwoStepsDoesNotDisturb() {
+    void aRenewalBetweenAnyTwoStepsIsHarmless() {
         for (int before = 0; before <= STEPS; before++) {
             published = lease(4, 0, END_NANOS, 10);
             runSteps(before);
@@ -180,9 +180,9 @@ class LeaseReadTest {
         }
     }
 
-    /** The process stands still for longer than the lease. */
+    /** The process pauses for longer than the lease. */
     @Test
-    void aPauseBeforeTheClockIsReadLeavesNoAnswerAndAfterItIsHarmless() {
+    void aPauseFailsTheReadOnlyBeforeTheClockIsRead() {
         int clockStep = 3;
         for (int before = 0; before <= STEPS; before++) {
             nowNanos = 0;
@@ -197,12 +197,11 @@ class LeaseReadTest {
     }
 
     /**
-     * The world as a whole: at some step this node loses the lease, by time or by giving it up, and another leader commits
-     * a new value right after, which this node does not see. Whatever is answered must have been the newest value at some
-     * instant of the read.
+     * At some step the lease expires or is released, and another leader commits a new value that this node does not see. A returned
+     * value must have been the newest one at some instant during the read.
      */
     @Test
-    void noAnswerIsOlderThanTheReadItself() {
+    void aReadNeverReturnsAValueReplacedBeforeItBegan() {
         List<String> answered = new ArrayList<>();
         for (int lossBefore = 0; lossBefore <= STEPS; lossBefore++) {
             for (boolean byTime : new boolean[] {true, false}) {

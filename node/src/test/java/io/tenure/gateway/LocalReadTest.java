@@ -20,7 +20,7 @@ class LocalReadTest {
     private final LocalRead read = new LocalRead(() -> freshness, new Store(), () -> nowNanos, 0.01);
 
     @Test
-    void theAgeIsStretchedAsTheClockMayBeSlow() {
+    void theAgeAllowsForASlowClock() {
         assertThat(read.read(KEY, 0, 100)).isTrue();
         assertThat(read.ageMillis()).isEqualTo(100);
         assertThat(KeyValue.value(read.keyValue())).isEqualTo("new");
@@ -31,7 +31,7 @@ class LocalReadTest {
     }
 
     @Test
-    void whatIsNotAppliedIsNotFresh() {
+    void theAgeIsUnknownUntilTheConfirmedIndexIsApplied() {
         appliedIndex = 9;
         assertThat(read.read(KEY, 0, 1000)).isFalse();
         assertThat(read.read(KEY, 0, LocalRead.ANY_AGE)).isTrue();
@@ -39,21 +39,21 @@ class LocalReadTest {
     }
 
     @Test
-    void withoutAWordOfALeaderNothingIsFresh() {
+    void theAgeIsUnknownWithoutContactToALeader() {
         freshness = null;
         assertThat(read.read(KEY, 0, 1000)).isFalse();
         assertThat(read.ageMillisNow()).isEqualTo(LocalRead.UNKNOWN_AGE);
     }
 
     @Test
-    void aSessionIsAnsweredOnceItsIndexIsApplied() {
+    void aSessionReadSucceedsOnceItsIndexIsApplied() {
         assertThat(read.read(KEY, 11, LocalRead.ANY_AGE)).isFalse();
         appliedIndex = 11;
         assertThat(read.read(KEY, 11, LocalRead.ANY_AGE)).isTrue();
         assertThat(read.index()).isEqualTo(12);
     }
 
-    /** The next entry is being applied. */
+    /** A store that is in the middle of applying the next entry. */
     private final class Store implements StoreReader {
         @Override
         public long appliedIndex() {

@@ -13,7 +13,7 @@ import io.tenure.raft.Role;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients are told of memory that is used up: an outcome that all of them know, and whose memory it is. */
+/** Full memory is reported with an outcome that older clients know, and with the ID of the full node. */
 final class MemoryResponsesTest {
     private static final long MIB = 1 << 20;
     private static final String TEXT =
@@ -34,7 +34,7 @@ final class MemoryResponsesTest {
     }
 
     @Test
-    void aWriteIsRefusedByName() {
+    void aRefusedWriteNamesTheFullNode() {
         node.gateway.onRequest(client, ClientGatewayTest.set(1, "k", "v", 1));
         node.drainRing();
         node.reply(io.tenure.raft.Outcome.MEMORY_FULL, 0, 0, null);
@@ -44,7 +44,7 @@ final class MemoryResponsesTest {
     }
 
     @Test
-    void theStatusTellsIt() {
+    void theStatusReportsFullMemory() {
         node.gateway.onRequest(
                 client,
                 ClientRequest.newBuilder()

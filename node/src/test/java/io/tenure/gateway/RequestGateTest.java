@@ -213,7 +213,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void onlyMonitorsSeeTheNumbersOfAStatus() {
+    void onlyMonitorsSeeTheMetricsOfAStatus() {
         assertThat(ask(identityOf(READER), status(false)).getStatus()).satisfies(status -> {
             assertThat(status.getNumbersList()).isEmpty();
             assertThat(status.getMembersList()).hasSize(3);
@@ -288,7 +288,7 @@ final class RequestGateTest {
     }
 
     @Test
-    void aValueThatIsReadWhileItsReaderIsRemovedDoesNotLeave() {
+    void aValueIsNotSentIfItsReaderIsRemovedDuringTheRead() {
         node.onFind = () -> node.users = TestUsers.table(10, WRITER);
         assertThat(ask(identityOf(READER), ClientGatewayTest.get(1, KEY).toBuilder())
                         .getOutcome())
@@ -350,7 +350,7 @@ final class RequestGateTest {
 
     /** Returns the response that is given at once, or null. */
     private ClientReply ask(Identity identity, ClientRequest.Builder request) {
-        // Session 1 stands for one of the caller's own.
+        // The tests pass session 1 as a placeholder for a session of the caller.
         if (identity.kind() == Identity.Kind.USER && node.users.of(identity) != null) {
             long own = sessionOf(node.users.of(identity).number());
             if (request.getSet().getSession() == 1) {

@@ -6,12 +6,12 @@ import io.tenure.protocol.proto.ClientRequest;
 import io.tenure.protocol.proto.StatusRequest;
 import org.junit.jupiter.api.Test;
 
-/** What each request says of the keys that it is about. */
+/** The validator exposes the key or the write of the last request only. */
 final class RequestValidatorTest {
     private final RequestValidator requests = new RequestValidator(new GatewayLimits(4096, 100, 8, 4, 1000));
 
     @Test
-    void aReadReadsItsKeyAndAWriteWritesIt() {
+    void exposesTheKeyOfAGetAndTheWriteOfASet() {
         assertThat(requests.read(ClientGatewayTest.get(1, "a"))).isNull();
         assertThat(requests.keyRead()).containsExactly('a');
         assertThat(requests.write()).isNull();
@@ -22,7 +22,7 @@ final class RequestValidatorTest {
     }
 
     @Test
-    void whatIsAboutNoKeySaysSo() {
+    void aRequestWithoutAKeyClearsThePreviousOne() {
         requests.read(ClientGatewayTest.set(1, "bc", "v", 1));
 
         assertThat(requests.read(ClientRequest.newBuilder()

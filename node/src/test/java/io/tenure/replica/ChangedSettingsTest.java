@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The table of {@code docs/configuration.md}, row by row: members differ in the setting, a leader goes, every node is started again with the
- * other value, in turn and all at once. Nothing acknowledged is lost or hidden by that, and no repeated write takes effect twice.
+ * Tests each setting in {@code docs/configuration.md}. The members start with different values, and are restarted with the
+ * other value, first one by one and then all at once. No acknowledged write may be lost, and no retry may apply twice.
  */
 @Tag("full")
 final class ChangedSettingsTest {
@@ -40,7 +40,7 @@ final class ChangedSettingsTest {
     private static final String LONG_KEY = "k".repeat(300);
     private static final String LARGE_VALUE = "v".repeat(3000);
 
-    /** Small, and large. What is not here belongs to a node, or is the same on all members: see {@link #FIXED}. */
+    /** Two values for each setting that may change. */
     private static final Map<String, List<String>> VALUES = new TreeMap<>(Map.ofEntries(
             Map.entry("profile", List.of("lan", "assignment")),
             Map.entry("heartbeatMillis", List.of("10", "100")),
@@ -88,11 +88,11 @@ final class ChangedSettingsTest {
             Map.entry("dump.fileBytesMax", List.of("4 KiB", "64 MiB")),
             Map.entry("dump.filesKept", List.of("0", "3"))));
 
-    /** What says who a node is, where it is, and who the others are. */
+    /** The settings that identify a node and its peers, and so cannot simply change. */
     private static final Set<String> FIXED = Set.of(
             "nodeId", "clusterId", "members[].id", "members[].peer", "members[].client", "bindAddress", "dataDir");
 
-    /** Of listeners, which leave nothing in its folder; a cluster in memory has none. */
+    /** The settings of ports. They do not affect stored data, and a cluster in memory has no ports. */
     private static final Pattern OF_LISTENERS = Pattern.compile("(redis|http|security)\\..*");
 
     @Test
@@ -110,12 +110,12 @@ final class ChangedSettingsTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> losesNothingWhereMembersDifferAndChange() {
+    Stream<DynamicTest> noWriteIsLostWhenASettingDiffersOrChanges() {
         return VALUES.entrySet().stream()
                 .map(row -> DynamicTest.dynamicTest(row.getKey(), () -> new Run(row.getKey(), row.getValue()).run()));
     }
 
-    /** One row in a cluster of its own. */
+    /** Tests one setting in its own cluster. */
     private static final class Run {
         private final String key;
         private final List<String> values;
@@ -142,7 +142,7 @@ final class ChangedSettingsTest {
             boolean isLong = write(LONG_KEY, "long", WRITES + 1).getOutcome() == Outcome.DONE;
             boolean isLarge = write("large", LARGE_VALUE, WRITES + 2).getOutcome() == Outcome.DONE;
             Runnable check = () -> {
-                // The first ones come once more, as from a network that has held them back.
+                // Repeat the earlier writes, as if the network had delayed copies of them.
                 for (int number = 1; number < WRITES; number++) {
                     write("name", "v" + number, number);
                 }

@@ -38,9 +38,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Whole nodes with the settings of real ones, but disk, network and time in memory: started, stopped and asked in microseconds. One thread. */
+/** Complete replicas with real settings, on one thread, with a simulated disk, network and clock. */
 final class ClusterInMemory {
-    /** Far more than are ever needed. */
+    /** Fails a test that waits for a condition that never becomes true. */
     private static final int TURNS_MAX = 2_000_000;
 
     private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
@@ -104,11 +104,11 @@ final class ClusterInMemory {
 
         @Override
         public void flush() {
-            // On its way already.
+            // Nothing is buffered.
         }
     }
 
-    /** Starts a node on what its last process has left. */
+    /** Starts a node, with the files from its previous run if it had one. */
     void start(Settings settings) {
         Running started = new Running(settings);
         running.put(started.id, started);
@@ -122,7 +122,7 @@ final class ClusterInMemory {
         receive(started, HelloReply.parser());
     }
 
-    /** Has the running nodes tell each other that they allow the latest format, as a handshake would. */
+    /** Announces to each running node that its peers allow the latest format, as a handshake would. */
     void shakeHands() {
         running.values()
                 .forEach(node -> running.keySet().stream()
@@ -130,12 +130,12 @@ final class ClusterInMemory {
                         .forEach(peer -> node.formats.onHandshake(peer, Format.LATEST)));
     }
 
-    /** Ends its process, as on a stop without a farewell. */
+    /** Stops a node without transferring its leadership. */
     void stop(int id) {
         running.remove(id).node.stages().forEach(part -> part.stage().onClose());
     }
 
-    /** Asks whoever leads, and again until one does. */
+    /** Sends the request to the leader, and retries it until a leader with a lease responds. */
     ClientReply ask(ClientRequest.Builder request) {
         while (true) {
             Running leader = running.get(leader());
@@ -148,7 +148,7 @@ final class ClusterInMemory {
         }
     }
 
-    /** The node that leads, once there is one. */
+    /** Waits for a leader, and returns its ID. */
     int leader() {
         await(() -> running.values().stream().anyMatch(each -> each.node.raft().role() == Role.LEADER));
         return running.values().stream()
@@ -158,7 +158,7 @@ final class ClusterInMemory {
                 .id;
     }
 
-    /** Lets all nodes have and apply the same. */
+    /** Waits until all running nodes have applied the leader's whole log. */
     void settle() {
         int leader = leader();
         await(() -> {
@@ -175,7 +175,7 @@ final class ClusterInMemory {
         filter = next;
     }
 
-    /** All disks report so much free space from now on. */
+    /** Sets the free space that all disks report. */
     void setUsableBytes(long bytes) {
         usableBytes = bytes;
     }
@@ -199,7 +199,7 @@ final class ClusterInMemory {
         return message;
     }
 
-    /** Messages arrive, and each stage has its turn; if none has more to do, time passes. */
+    /** Delivers the messages and runs each stage once. If all are idle, advances the clock to the next timer. */
     private void turn() {
         if (++turns > TURNS_MAX) {
             throw new IllegalStateException("it never comes to that");

@@ -20,7 +20,7 @@ final class CommitTimerTest {
     }
 
     private static List<Output.Ready> ready(long ticket, long index) {
-        // After a resend of what is long committed, and an expiry.
+        // The timer must skip the first two: a retry of a committed write, and an expiry.
         return List.of(
                 new Output.Ready(99, 0),
                 new Output.Ready(Input.NO_TICKET, index),
@@ -29,7 +29,7 @@ final class CommitTimerTest {
     }
 
     @Test
-    void theOldestOfACommitIsToldWithTheTimesOfItsTurn() {
+    void reportsTheOldestWriteOfACommitWithTheTimesOfItsTurn() {
         timer.reset(10);
         endTurn(100, 11, 10, List.of());
         endTurn(130, 14, 10, List.of());
@@ -37,13 +37,13 @@ final class CommitTimerTest {
         timer.onForced(200, 14);
         timer.onMajority(1, 11);
         timer.onMajority(2, 15);
-        // Entry 11 is nobody's, as a NO-OP is.
+        // Entry 11 has no client, like a NO-OP.
         endTurn(300, 15, 15, ready(7, 12));
         assertThat(told).containsExactly(new CommitTimes(7, 12, 130, 70, 300, 2));
     }
 
     @Test
-    void anOwnDiskThatIsLateCountsForNoLaterWrite() {
+    void aLateLocalFsyncIsNotAttributedToALaterWrite() {
         endTurn(100, 2, 0, List.of());
         timer.onMajority(1, 2);
         endTurn(150, 4, 2, ready(7, 1));
@@ -57,7 +57,7 @@ final class CommitTimerTest {
     }
 
     @Test
-    void turnsBeyondItsRoomCountAsTheLastThatHadSome() {
+    void turnsBeyondTheLimitAreMergedIntoTheLastRecordedOne() {
         int turns = CommitTimer.TURNS_MAX + 10;
         for (int turn = 1; turn <= turns; turn++) {
             endTurn(turn, turn, 0, List.of());

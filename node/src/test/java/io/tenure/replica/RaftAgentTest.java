@@ -88,11 +88,11 @@ final class RaftAgentTest {
     private final RaftAgent agent = agent();
 
     /**
-     * A follower learns that entries are committed before it has them on disk, where others may still stand in their place. A peer
-     * that repairs its files gets what is on disk, and must not take that for committed.
+     * A follower can learn of a commit while its files still hold older entries at those indexes. A repairing peer is served from
+     * the files, and must not be sent those entries as committed.
      */
     @Test
-    void aPeerThatRepairsItselfIsToldOfNoMoreCommittedEntriesThanTheJournalHas() {
+    void aRepairingPeerIsOfferedOnlyCommittedEntriesThatAreSynced() {
         List<Entry> entries = List.of(LineEncoder.noOp(1), LineEncoder.set("x", "1", 0, 0, 1));
         peers.offer(1, new Message.AppendEntry(1, EntryId.NONE, entries, 2, 0, 0, 1));
         agent.doWork();
@@ -105,9 +105,9 @@ final class RaftAgentTest {
         assertThat(committedInAnswer()).isEqualTo(2);
     }
 
-    /** Nobody's flood causes an election. */
+    /** A flood from one peer must not cause an election. */
     @Test
-    void aLeaderIsHeardThroughTheFloodOfAnotherMember() {
+    void aFloodFromOnePeerDoesNotBlockTheLeadersMessages() {
         PeerMessage flood = RepairMessage.Request.entries(1);
         int taken = 0;
         while (peers.offer(2, flood)) {
@@ -122,9 +122,9 @@ final class RaftAgentTest {
         assertThat(agent.raft().leader()).isEqualTo(1);
     }
 
-    /** Later another leader may have given the same id to somebody else. */
+    /** In a later turn the term may have changed, and the new leader could issue the same ID. */
     @Test
-    void aSessionIsOpenedInTheTurnThatAllowsItThoughTheApplierHasNoRoom() {
+    void aSessionIsOpenedAtOnceEvenIfTheAppliersQueueIsFull() {
         lead();
         clients.offerOpenSession(77, SessionIds.NO_USER);
         agent.doWork();
@@ -141,9 +141,9 @@ final class RaftAgentTest {
         assertThat(reply.session()).isEqualTo((agent.raft().currentTerm() + 1) << 32 | 1);
     }
 
-    /** It would else send the entry to nobody, and have a longer log than all who stand, whom it could not vote for then. */
+    /** Otherwise it would keep an unreplicated entry, and its longer log would make it deny its vote to every candidate. */
     @Test
-    void aLeaderThatSleptThroughItsLeaseTakesNoWriteInBeforeItStepsDown() {
+    void aLeaderPausedBeyondItsLeaseStepsDownBeforeAcceptingWrites() {
         lead();
         clock.addAndGet(10_000_000_000L);
         Write write = new Write();
@@ -155,9 +155,9 @@ final class RaftAgentTest {
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
     }
 
-    /** It was deposed, and has not heard of it. */
+    /** The session's term shows that this leader has been deposed. */
     @Test
-    void aLeaderTakesNoWriteOfASessionThatALaterOneHasOpened() {
+    void aLeaderRefusesAWriteWithASessionFromALaterTerm() {
         lead();
         long later = agent.raft().currentTerm() + 1;
         Write write = new Write();
@@ -169,7 +169,7 @@ final class RaftAgentTest {
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
     }
 
-    /** Else they would wait until all others that are overdue are gone. */
+    /** Otherwise they would wait until all other expired keys are deleted. */
     @Test
     void keysWhoseDeletionTheCoreHasRefusedAreTheNextToBeSwept() {
         lead();
@@ -298,7 +298,7 @@ final class RaftAgentTest {
         assertThat(agent.raft().log().lastIndex()).isEqualTo(1);
     }
 
-    /** It adds 1 to a counter, and then reads more keys than one turn allows. */
+    /** The transaction increments a counter, and then reads more keys than one turn allows. */
     private void offerLongTransaction(long ticket) {
         KeyStep read = KeyStep.newBuilder()
                 .setKind(StepKind.GET)
@@ -334,7 +334,7 @@ final class RaftAgentTest {
         return (Reply) answers.get(0);
     }
 
-    /** Has this node elected by node 1, and its first entry committed. */
+    /** Elects this node with node 1's vote, and commits its first entry. */
     private void lead() {
         clock.set(10_000_000_000L);
         agent.doWork();
@@ -424,7 +424,7 @@ final class RaftAgentTest {
         return new TransactionRules(1024, 0, List.of(0, 1, 2), new MemberFormats(2, Map.of(), () -> {}));
     }
 
-    /** Takes every message, and brings none anywhere. */
+    /** Records the messages instead of delivering them. */
     private final class Notes implements PeerSender {
         @Override
         public boolean send(int peer, PeerMessage message) {

@@ -12,9 +12,9 @@ import io.tenure.storage.format.StorageException;
 import org.junit.jupiter.api.Test;
 
 final class ReplayTest {
-    /** The JVM would else run out of memory somewhere, and say nothing that helps. */
+    /** Otherwise the JVM would run out of memory later, without a helpful message. */
     @Test
-    void aFolderThatNeedsMoreMemoryThanThereIsIsRefusedByName() {
+    void dataThatExceedsTheHeapIsRefusedWithAdvice() {
         StateMachine store = new StateMachine(new MemoryBounds(10_000, 16_000, 0));
         Applier applier = new Applier(
                 store,

@@ -112,7 +112,7 @@ final class RevocationTest {
         assertThat(reply.getOutcome()).isEqualTo(Outcome.BUSY);
     }
 
-    /** Completes a change without telling the followers that it is committed. Then one of them leads, with a lease and the old users. */
+    /** Commits a change but hides the commit from the followers. Then one of them becomes leader, with a lease and the old users. */
     private void failOverAfter(UsersRequest.Builder change) {
         long version = users(leader).version();
         long committed = cluster.node(leader).raft().commitIndex();
@@ -181,7 +181,7 @@ final class RevocationTest {
     }
 
     @Test
-    void anotherUserCanNeitherSpendNorAskARequestId() {
+    void aUserCannotUseOrQueryTheRequestIdOfAnother() {
         put(OTHER.toBuilder().addWritePrefixes(KEY).build());
         SessionOpened session = open(identityOf(WRITER));
         assertThat(ask(leader, identityOf(OTHER), add(session, 1)).getOutcome()).isEqualTo(Outcome.SESSION_EXPIRED);

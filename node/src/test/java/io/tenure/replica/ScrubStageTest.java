@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How passes are counted: a clean one in between is what makes damage a new one. */
+/** Only complete passes count, because a clean pass is what separates new corruption from a failed repair. */
 final class ScrubStageTest {
     @TempDir
     private Path folder;
@@ -18,7 +18,7 @@ final class ScrubStageTest {
     private long nowNanos = 7;
 
     @Test
-    void aPassThatCouldJudgeNothingIsNotCounted() {
+    void anIncompletePassIsNotCounted() {
         SettingsScrub settings = new SettingsScrub(1_000, 1 << 20);
         Scrub scrub = new Scrub(new FileDisk(), folder.toString(), problems -> {});
         ScrubStage stage = new ScrubStage(scrub, () -> {}, () -> nowNanos, settings);

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a snapshot is due, and above all when not: two must never be under way at once. */
+/** When a snapshot is due. Two must never be in progress at once. */
 final class SnapshotScheduleTest {
     private static final List<Entry> ENOUGH = List.of(LineEncoder.noOp(1));
 
     /**
-     * A finished snapshot may wait in the log stage, as {@code snapshot.tmp}, when a leader's is installed. Another one would be
-     * written over it, and be adopted half-written in its name.
+     * A finished snapshot may still wait as {@code snapshot.tmp} when a leader's snapshot is installed. A new one would overwrite
+     * that file, and the log stage would adopt it half-written.
      */
     @Test
-    void anInstallationLeavesTheOrderedOneToItsOwner() {
+    void afterAnInstallNoSnapshotStartsUntilTheOneInProgressEnds() {
         SnapshotSchedule schedule = new SnapshotSchedule(1, 0, EntryId.NONE, 0, 0);
         EntryId ordered = new EntryId(7, 1);
         assertThat(schedule.isDue(ENOUGH, 7, false)).isTrue();
@@ -35,7 +35,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void aSnapshotThatIsThereIsNotMadeAgainForAPeer() {
+    void anExistingSnapshotIsReusedForAPeer() {
         SnapshotSchedule schedule = new SnapshotSchedule(1 << 20, 0, new EntryId(10, 1), 0, 0);
         schedule.onWanted(10);
         assertThat(schedule.isWanted(12)).as("found at the start").isFalse();
@@ -50,9 +50,9 @@ final class SnapshotScheduleTest {
         assertThat(schedule.isWanted(40)).as("written").isFalse();
     }
 
-    /** The disk has no room, perhaps: a follower that asks again and again must not have it filled again and again. */
+    /** The disk may be too small for a snapshot, and a follower's repeated requests must not keep filling it. */
     @Test
-    void whatWasGivenUpIsNotTriedAtOnceForAFollower() {
+    void anAbandonedSnapshotIsNotRetriedAtOnceForAFollower() {
         SnapshotSchedule schedule = new SnapshotSchedule(1 << 20, 0, EntryId.NONE, 0, 0);
         schedule.onWantedByFollower(10);
         assertThat(schedule.isWanted(10)).isTrue();
@@ -66,9 +66,9 @@ final class SnapshotScheduleTest {
         assertThat(schedule.isWanted(30)).isTrue();
     }
 
-    /** All members have the same log: in step, all would be busy with a snapshot at once. */
+    /** All members have the same log, so without a delay they would all write snapshots at the same time. */
     @Test
-    void membersTakeTurns() {
+    void theSnapshotsOfMembersAreStaggered() {
         List<Entry> entry = List.of(LineEncoder.noOp(1));
         int bytes = entry.get(0).length();
         List<SnapshotSchedule> members = new ArrayList<>();
@@ -100,7 +100,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void aRestartKeepsTheTurn() {
+    void aRestartKeepsTheStaggering() {
         List<Entry> entry = List.of(LineEncoder.noOp(1));
         int bytes = entry.get(0).length();
         assertThat(new SnapshotSchedule(60L * bytes, 0.5, EntryId.NONE, 0, 88L * bytes).isDue(entry, 89, false))
@@ -115,7 +115,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void aSnapshotThatWasFoundOrInstalledSetsThePaceByItsSize() {
+    void theIntervalIsAtLeastTheSizeOfTheLastSnapshot() {
         long bytes = 3L * ENOUGH.get(0).length();
         assertThat(entriesUntilDue(new SnapshotSchedule(1, 0, new EntryId(20, 1), bytes, 0), false))
                 .isEqualTo(3);
@@ -125,7 +125,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void anUntimelyOneWaitsButNotForEver() {
+    void aCostlySnapshotIsDelayedByAtMostOneInterval() {
         SnapshotSchedule schedule = new SnapshotSchedule(3L * ENOUGH.get(0).length(), 0, EntryId.NONE, 0, 0);
         assertThat(entriesUntilDue(schedule, true)).isEqualTo(6);
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots at their pace; and on a disk that becomes full: given up without a trace, and written when next asked for. */
+/** The pacing of snapshots, and how they are abandoned and retried when the disk is full. */
 final class SnapshotStageTest {
     private static final long LEFT_BYTES_MIN = 5_000;
     private static final EntryId LAST = new EntryId(7, 2);
@@ -101,16 +101,16 @@ final class SnapshotStageTest {
         }
     }
 
-    /** So that it takes half a processor at most, however fast it may write, and never makes up for lost time in a burst. */
+    /** The stage uses at most half a CPU, however high the rate limit is. */
     @Test
-    void restsAsLongAsItWorks() {
+    void pausesAsLongAsItWorks() {
         ask();
         run(stage());
         assertThat(nowNanos).isGreaterThan(VALUES * 3 / 2 * NANOS_A_VALUE);
     }
 
     @Test
-    void onlyTheSnapshotThatABackupWaitsForTakesATenthOfAProcessor() {
+    void onlyASnapshotForABackupIsLimitedToATenthOfACpu() {
         SnapshotStage stage = stage();
         long workNanos = VALUES * NANOS_A_VALUE;
         stage.onWantedForBackup(LAST.index());
@@ -132,9 +132,9 @@ final class SnapshotStageTest {
                 .contains("last 7 2");
     }
 
-    /** Nothing is written, but whoever ordered it learns that it won't be. */
+    /** The schedule must learn of it, or it would never start another snapshot. */
     @Test
-    void whatTheApplierDeclinesIsToldAsGivenUp() throws IOException {
+    void aSnapshotThatTheApplierDeclinesIsReportedAsAbandoned() throws IOException {
         SnapshotStage stage = stage();
         tasks.offer(new SnapshotTask.Decline(LAST));
         run(stage);
@@ -142,7 +142,7 @@ final class SnapshotStageTest {
         assertThat(names()).isEmpty();
     }
 
-    /** One ring of the bell may stand for both. */
+    /** One wake-up may cover both tasks. */
     @Test
     void takesTheNextTaskInTheNextTurn() {
         SnapshotStage stage = stage();
@@ -156,7 +156,7 @@ final class SnapshotStageTest {
     }
 
     @Test
-    void isGivenUpForLackOfRoomAndWrittenTheNextTime() throws IOException {
+    void aSnapshotIsAbandonedOnAFullDiskAndSucceedsLater() throws IOException {
         SnapshotStage stage = stage();
         for (long bytesLeft : new long[] {0, LEFT_BYTES_MIN - 1, LEFT_BYTES_MIN, 700_000, 1_500_000}) {
             disk.refuseAfterBytes(bytesLeft);

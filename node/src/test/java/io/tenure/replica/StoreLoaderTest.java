@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** With a thread of its own, which the simulator does not have. */
+/** Tests the loader with a real background thread, which the simulator does not have. */
 final class StoreLoaderTest {
     private final ExecutorService background = Executors.newSingleThreadExecutor();
 
@@ -34,7 +34,7 @@ final class StoreLoaderTest {
     }
 
     @Test
-    void allIsThereInTheEnd() {
+    void loadsAllKeys() {
         StateMachine store = new StateMachine();
         load(store, 30_000);
         assertThat(store.appliedIndex()).isEqualTo(7);
@@ -42,9 +42,9 @@ final class StoreLoaderTest {
                 .allMatch(key -> store.get("k" + key).equals("v".repeat(100) + key));
     }
 
-    /** Each slab keeps one small key, and new ones come faster than writes clean old ones. */
+    /** One small live key pins each slab of memory, and the writes fill new slabs faster than they compact old ones. */
     @Test
-    void aLogOfLargeValuesThatReplaceEachOtherFitsIfWhatIsLeftDoes() {
+    void aLogOfLargeOverwritesFitsIfItsResultFits() {
         StateMachine store = new StateMachine(new MemoryBounds(40_000, 80_000, 0));
         Applier applier = new Applier(store, () -> 0, null, null, null, null);
         StoreLoader filling = new StoreLoader(store, background, () -> new IllegalStateException("overfull"));
@@ -61,7 +61,7 @@ final class StoreLoaderTest {
     }
 
     @Test
-    void tooMuchInTheLastBatchIsToldAndNeverShown() {
+    void anOverflowInTheLastBatchFailsBeforeTheStoreIsReadable() {
         StateMachine store = new StateMachine(new MemoryBounds(10_000, 16_000, 0));
         assertThatThrownBy(() -> load(store, 300)).hasMessage("overfull");
         assertThat(store.appliedIndex()).isNegative();

@@ -39,7 +39,7 @@ public final class BackupFile {
         this(disk, path, null);
     }
 
-    /** The same, but it reads the backup from {@code in}, which the caller closes. {@code path} names it in messages. */
+    /** Reads the backup from {@code in}, which the caller closes. {@code path} only names it in messages. */
     public BackupFile(Disk disk, String path, InputStream in) {
         this.disk = disk;
         this.path = path;
@@ -66,7 +66,7 @@ public final class BackupFile {
         try {
             return new String(start(disk, path), StandardCharsets.ISO_8859_1).startsWith(BackupHeader.MAGIC);
         } catch (IOException e) {
-            return false; // It is missing, or a directory.
+            return false; // The path does not exist, or is a directory.
         }
     }
 

@@ -136,7 +136,7 @@ public final class BackupStage implements Stage {
                 if (downloads.size() == DOWNLOADS_MAX && !endIdlest(now)) {
                     return new Response.Invalid(read.ticket(), DOWNLOADS_MAX + " other backups are in progress");
                 }
-                // If the file was replaced since its header was read, it is only newer.
+                // The file may have been replaced since the check above, but only by a newer snapshot.
                 id = ++lastDownload;
                 downloads.put(id, new Download(source.disk().openForReading(source.path())));
             }

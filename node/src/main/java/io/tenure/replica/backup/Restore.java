@@ -167,7 +167,7 @@ public final class Restore {
         requireClockAfter(
                 lastAsTime,
                 "the old cluster was itself restored at about " + lastAsTime.truncatedTo(ChronoUnit.SECONDS));
-        // This index also tells apart the clusters that a script restores on several hosts at once.
+        // The base index also distinguishes the clusters that a script restores on several hosts at once.
         Instant now = clock.instant();
         long wallMicros =
                 TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(now.getNano());
@@ -186,7 +186,7 @@ public final class Restore {
         return new Created(state.store().size(), base.index(), namesOf(usersOf(state)));
     }
 
-    /** A removed user still has a line. */
+    /** Leaves out removed users, whose {@code USER} records are kept. */
     private static Set<String> namesOf(SortedMap<String, String> lines) {
         return Users.NONE.updatedTo(lines.values()).all().stream()
                 .map(User::name)
@@ -197,7 +197,7 @@ public final class Restore {
         return keepsUsers ? state.store().cluster().users() : ClusterState.NONE.users();
     }
 
-    /** Sessions and members are dropped. Keys keep their revisions, and keys of format 1 get their first. */
+    /** Sessions and members are dropped. Keys keep their revisions, and keys from format 1, which have none, get one. */
     private void writeSnapshot(SavedState state, EntryId base) throws IOException {
         StateMachine store = state.store();
         if (store.switchIndex() == 0) {

@@ -174,7 +174,7 @@ public final class Survivor {
         }
     }
 
-    /** Reading a corrupt {@code time.txt} would delete it. */
+    /** Protects the survivor's files. The usual readers change some, for example by deleting a corrupt {@code time.txt}. */
     private static final class ReadOnlyDisk extends ForwardingDisk {
         ReadOnlyDisk(Disk disk) {
             super(disk);

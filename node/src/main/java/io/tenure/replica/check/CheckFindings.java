@@ -20,7 +20,7 @@ public final class CheckFindings {
     private final int self;
     private final Clock clock;
     private final AtomicLong checks = new AtomicLong();
-    /** An equal check resets nothing, because a wrong value that has spread to all members is equal too. */
+    /** A later successful check does not reset this, because the wrong value may just have spread to all members. */
     private final AtomicLong differences = new AtomicLong();
 
     private volatile long differedAtIndex;
@@ -104,7 +104,7 @@ public final class CheckFindings {
         return checks() == 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - lastNanos);
     }
 
-    /** The numbers for the status. They include no hash, with which a monitor could test guesses about values. */
+    /** The metrics for status responses. They include no hash, which would let a monitor test guesses about values. */
     public Map<String, LongSupplier> statusNumbers() {
         return Map.of(
                 "checkAgeMillis", this::ageMillis,

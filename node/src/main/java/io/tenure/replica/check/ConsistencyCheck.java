@@ -41,7 +41,7 @@ public final class ConsistencyCheck {
     private long polledNanos;
     private long checkedNanos;
     private int startAttemptsLeft;
-    /** The term in which the two numbers count. */
+    /** The term to which {@link #jobNumber} and {@link #resultNumber} belong. */
     private long term = -1;
 
     private long jobNumber;
@@ -113,7 +113,7 @@ public final class ConsistencyCheck {
         if (coordinator != null) {
             coordinator.turn();
         }
-        for (int i = 0; i < outbox.size(); i++) { // A message to this node may add its response.
+        for (int i = 0; i < outbox.size(); i++) { // The list can grow, because this node responds to its own messages.
             Outgoing next = outbox.get(i);
             if (next.to == self) {
                 receive(now, self, next.frame);
@@ -129,7 +129,7 @@ public final class ConsistencyCheck {
             term = raft.currentTerm();
             replaceJob(0, null);
             resultNumber = 0;
-            polledNanos = now; // Clients are waiting for the first turns of a new leader.
+            polledNanos = now; // Postpone the next poll, so that a new leader serves its waiting clients first.
         }
         if (raft.role() != Role.LEADER) {
             coordinator = null;
@@ -186,7 +186,7 @@ public final class ConsistencyCheck {
             hash.setHash(job.hash()).setKeys(job.keys()).setExpiringKeys(job.expiringKeys());
         }
         if (askedBy == self && coordinator != null) {
-            coordinator.onHash(self, jobNumber, hash.build()); // At once, so that the check can end in this turn.
+            coordinator.onHash(self, jobNumber, hash.build()); // A direct call lets the check end in this turn.
         } else {
             send(
                     askedBy,

@@ -9,9 +9,9 @@ import io.tenure.stage.Wakeable;
 
 /** Hashes images of the store on its own thread. It pauses for as long as it works, so it uses at most half a CPU. */
 public final class HashStage implements Stage {
-    /** All but the newest job are cancelled, and end in their first step. */
+    /** A short queue is enough, because all but the newest job are cancelled and end in their first step. */
     private static final int JOBS_MAX = 4;
-    /** A step that took longer than this was waiting for a CPU, not using one. */
+    /** Limits the pause after a step. A longer step was waiting for a CPU, not using one. */
     private static final long PAUSE_NANOS_MAX = 10_000_000;
 
     private final Applier applier;
@@ -53,7 +53,7 @@ public final class HashStage implements Stage {
             return 0;
         }
         job = null;
-        applierWakeup.wake(); // It frees what the image has held.
+        applierWakeup.wake(); // The applier can now free the memory that the image has pinned.
         raftWakeup.wake();
         return 1;
     }

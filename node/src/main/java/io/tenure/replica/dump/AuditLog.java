@@ -50,12 +50,12 @@ public final class AuditLog implements Audit, Stage {
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong leftOut = new AtomicLong();
 
-    /** Separate limits keep a flood of strangers from hiding what authenticated callers have tried. */
+    /** Separate limits keep a flood of anonymous requests from hiding what authenticated callers have tried. */
     private final Limit strangers = new Limit();
 
     private final Limit authenticated = new Limit();
 
-    /** What a failed write has left. */
+    /** Formatted lines that are kept until they have been written successfully. */
     private final StringBuilder unwritten = new StringBuilder();
 
     private long retryAtNanos = NEVER;
@@ -86,7 +86,7 @@ public final class AuditLog implements Audit, Stage {
         add(new Line(wallClock.millis(), "allowed", caller, action, ""));
     }
 
-    /** All refusals since the start, also those without a line. Any thread. */
+    /** The number of refusals since the start, including those that the rate limit kept out of the file. Any thread may call it. */
     public long refusals() {
         return refusals.get();
     }

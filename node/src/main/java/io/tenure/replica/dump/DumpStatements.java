@@ -13,7 +13,7 @@ import org.agrona.MutableDirectBuffer;
  * heartbeat, new leader, and a follower's commit.
  */
 public final class DumpStatements {
-    /** Longest operation that is told in full, in bytes; of a longer one the beginning is told, then {@code ...}. */
+    /** A longer operation is truncated to this many bytes, followed by {@code ...}. */
     static final int OPERATION_BYTES_MAX = 8192;
 
     private static final String OMITTED = "<omitted>";
@@ -39,7 +39,6 @@ public final class DumpStatements {
         this.committedByLeader = bytes("Node " + nodeId + " (leader) committed the entry ");
     }
 
-    /** Something the core did. */
     public String of(Event event) {
         return switch (event.kind()) {
             case HEARTBEAT -> "Leader " + event.node() + " sending heartbeat & Renewing Lease";
@@ -57,12 +56,10 @@ public final class DumpStatements {
         };
     }
 
-    /** A message could not be sent. */
     String rpcFailed(int peer) {
         return "Error occurred while sending RPC to Node " + peer + ".";
     }
 
-    /** A client's request reached the leader. */
     String received(String operation, String key, String value) {
         String request =
                 operation + " " + field(key) + (value == null ? "" : " " + (showsValues ? field(value) : OMITTED));
@@ -72,12 +69,7 @@ public final class DumpStatements {
         return "Node " + nodeId + " (leader) received an " + told + " request.";
     }
 
-    /**
-     * An entry was applied; the leader's statement is worded otherwise. These are many: they are made without garbage.
-     *
-     * @param to takes the statement, from its start; grows as needed
-     * @return length in bytes
-     */
+    /** Writes the statement about an applied entry to the start of {@code to} without allocating, and returns its length in bytes. */
     int committed(Entry entry, boolean leader, MutableDirectBuffer to) {
         byte[] before = leader ? committedByLeader : committed;
         byte[] after = leader ? TO_STATE_MACHINE_OF_LEADER : TO_STATE_MACHINE;
@@ -137,11 +129,7 @@ public final class DumpStatements {
         return end - from >= word.length && Arrays.equals(line, from, from + word.length, word, 0, word.length);
     }
 
-    /**
-     * Stands for statements that were left out.
-     *
-     * @param firstIndex smallest index of an entry among them; larger than {@code lastIndex} if there is none
-     */
+    /** Summarizes dropped statements. {@code firstIndex} exceeds {@code lastIndex} if none of them concerned an entry. */
     static String leftOut(long count, long firstIndex, long lastIndex) {
         String statements = "... " + count + (count == 1 ? " more statement" : " more statements");
         if (firstIndex > lastIndex) {
@@ -151,7 +139,7 @@ public final class DumpStatements {
                 + (firstIndex == lastIndex ? ", entry " + firstIndex : ", entries " + firstIndex + " to " + lastIndex);
     }
 
-    /** Where the line of the entry in logs.txt ends without the term, which is its last field. */
+    /** Returns the end of the entry's line without its last field, which is the term. */
     private static int endOfOperation(Entry entry) {
         byte[] bytes = entry.bytes();
         int start = entry.offset();
@@ -162,7 +150,7 @@ public final class DumpStatements {
         return Math.max(start, end - 1);
     }
 
-    /** Where what is told of an operation ends: not inside a character. */
+    /** Returns where to truncate an operation without splitting a UTF-8 character. */
     private static int endOfTold(byte[] bytes, int start, int end) {
         if (end - start <= OPERATION_BYTES_MAX) {
             return end;
@@ -174,7 +162,7 @@ public final class DumpStatements {
         return cut;
     }
 
-    /** As it stands in logs.txt, as far as it can be told at all. */
+    /** Escapes the text as in {@code logs.txt}, but only as much of it as a statement can show. */
     private static String field(String text) {
         int chars = Math.min(text.length(), OPERATION_BYTES_MAX + 1);
         if (chars < text.length() && Character.isHighSurrogate(text.charAt(chars - 1))) {

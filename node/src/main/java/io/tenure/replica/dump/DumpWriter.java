@@ -40,7 +40,6 @@ public final class DumpWriter implements NodeListener, Stage {
     /** Longest time that a statement waits to be written, as long as the disk keeps up. */
     static final long LINGER_MILLIS = 90;
 
-    /** Pause after an error. */
     static final long RETRY_MILLIS = 1_000;
 
     static final int RING_BYTES = 1 << 20;
@@ -49,13 +48,13 @@ public final class DumpWriter implements NodeListener, Stage {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int STATEMENT = 1;
 
-    /** Room in the chunk that is kept for the line on what was left out. */
+    /** The space in each chunk that is reserved for the summary of dropped statements. */
     private static final int REPORT_BYTES_MAX = 128;
 
-    /** A ring this full is worth a turn before its time. */
+    /** When the ring holds this much, it is written without waiting for the linger time. */
     private static final int CROWDED_BYTES = RING_BYTES / 4;
 
-    /** From here on the ring is kept for what must not be dropped. */
+    /** When the ring holds this much, it accepts only statements about elections, votes, leases and step-downs. */
     private static final int RESERVED_FROM_BYTES = RING_BYTES / 2;
 
     private final boolean enabled;
@@ -65,10 +64,10 @@ public final class DumpWriter implements NodeListener, Stage {
     private final DumpBudget budget;
     private final ManyToOneRingBuffer ring;
     private final RotatedFile file;
-    /** The statement on an entry that is applied; of the applier's thread. */
+    /** A reused buffer for statements about applied entries. Only the applier's thread uses it. */
     private final MutableDirectBuffer statement = new ExpandableArrayBuffer();
 
-    /** Answered while the stage rests: then, and only then, the next statement has to wake it. */
+    /** The flag is clear only while the stage sleeps without a timer. Only then must a new statement wake it. */
     private final WakeupFlag wakeupFlag = new WakeupFlag();
 
     private final AtomicLong errors = new AtomicLong();
@@ -167,7 +166,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return "dump";
     }
 
-    /** How often the disk refused. Any thread. */
+    /** The number of failed writes. Any thread may call it. */
     public long errors() {
         return errors.get();
     }
@@ -198,7 +197,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing ? writeAtNanos : Math.min(writeAtNanos, reportAtNanos);
     }
 
-    /** Writes what waits, and what was left out. */
+    /** Writes the queued statements and the summary of dropped ones. */
     @Override
     public void onClose() {
         long now = clock.nanoTime();
@@ -211,7 +210,7 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Lines that come one by one are written together, unless they are many or something else is due. */
+    /** Whether to postpone the write, to collect more statements or to wait for the retry after an error. */
     private boolean isEarly(long now) {
         if (writeAtNanos == NEVER || now - writeAtNanos >= 0) {
             return false;
@@ -220,7 +219,7 @@ public final class DumpWriter implements NodeListener, Stage {
         return failing || (!reportDue && ring.size() < CROWDED_BYTES);
     }
 
-    /** Whether the ring and this second have room for a statement that may be left out; counts it if not. */
+    /** Whether the ring and the rate limit allow one more optional statement. If not, counts it as dropped. */
     private boolean mayTell() {
         if (!enabled) {
             return false;
@@ -276,7 +275,7 @@ public final class DumpWriter implements NodeListener, Stage {
         }
     }
 
-    /** Empties the ring into the file, and reports if it is time to; whether there was anything to write. */
+    /** Writes the ring's contents, and the summary if it is due. Returns whether anything was written without an error. */
     private boolean writeAll(long now) {
         boolean wrote = false;
         do {

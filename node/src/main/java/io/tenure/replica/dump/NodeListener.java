@@ -6,9 +6,9 @@ import io.tenure.raft.Event;
 
 /** Receives the events for {@code dump.txt}. Each method may be called on a different thread; none may block. */
 public interface NodeListener extends Applier.AppliedListener, RequestListener {
-    /** Something the core did; on the raft agent's thread. */
+    /** Reports an event of the Raft core, on the Raft agent's thread. */
     void event(Event event);
 
-    /** A request to a peer could not be sent; on the raft agent's thread. */
+    /** Reports that a request to a peer could not be sent, on the Raft agent's thread. */
     void rpcFailed(int peer);
 }

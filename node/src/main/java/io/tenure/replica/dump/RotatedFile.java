@@ -25,11 +25,7 @@ final class RotatedFile implements AutoCloseable {
     private DiskFile file;
     private long size = UNKNOWN;
 
-    /**
-     * Makes it.
-     *
-     * @param reserveBytes room on the disk that is left to what the node depends on
-     */
+    /** An append fails while the disk has less free space than {@code reserveBytes}. */
     RotatedFile(Disk disk, String folder, String baseName, long fileBytesMax, int filesKept, long reserveBytes) {
         this.reserveBytes = reserveBytes;
         this.disk = disk;
@@ -78,7 +74,7 @@ final class RotatedFile implements AutoCloseable {
         if (size == UNKNOWN) {
             size = found + endLine(found);
         } else if (found > size) {
-            file.truncate(size); // what an append left that failed
+            file.truncate(size); // Removes the partial data of a failed append.
         } else {
             size = found;
         }

@@ -1,2 +1,2 @@
-/** {@code dump.txt}, a readable record of what a replica does. */
+/** {@code dump.txt}, a readable record of what a replica does, and the audit log. */
 package io.tenure.replica.dump;

@@ -41,7 +41,6 @@ final class ChangePlan {
         current.members().forEach(member -> members.put(member.id(), member));
     }
 
-    /** Whether the request asks for any change. */
     static boolean isChange(MembersRequest request) {
         return request.hasJoin() || request.hasUpdate() || request.getAddCount() + request.getRemoveCount() > 0;
     }
@@ -172,7 +171,8 @@ final class ChangePlan {
                 members.put(id, current.member(id).as(Member.Role.INCOMING));
             }
         }
-        // Both parts of a replacement are one step, so this is no repeat. It would remove a member and add none.
+        // A replacement adds and removes in one step. If the new node votes and the old one remains, this is not a
+        // retry.
         boolean addsNobody =
                 request.getAddCount() > 0 && request.getAddList().stream().allMatch(current::isVoter);
         for (int id : request.getRemoveList()) {
@@ -212,7 +212,7 @@ final class ChangePlan {
         for (Member other : current.members()) {
             boolean stays =
                     other.id() != member.id() && !request.getRemoveList().contains(other.id());
-            // Handshakes state only peer addresses. A member that takes one over may have its client address, too.
+            // Handshakes state only peer addresses, so a member that takes one over may take the client address too.
             boolean takesOver =
                     member.peerAddress().equals(other.peerAddress()) && hasLeft.test(other, other.peerAddress());
             for (String address : List.of(member.peerAddress(), member.clientAddress())) {

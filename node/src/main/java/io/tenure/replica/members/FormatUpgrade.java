@@ -37,7 +37,7 @@ public final class FormatUpgrade {
         this.formats = formats;
     }
 
-    /** Only then does the store know all format upgrades of earlier terms. */
+    /** Whether an entry of the current term is applied. Only then does the store know all format upgrades of earlier terms. */
     public boolean hasAppliedOwnEntry() {
         long applied = store.appliedIndex();
         return applied >= raft.log().base().index() && raft.log().term(applied) == raft.currentTerm();
@@ -61,7 +61,7 @@ public final class FormatUpgrade {
         return (member == self ? formats.own() : formats.ofPeers().getOrDefault(member, Format.FIRST)) >= Format.THIRD;
     }
 
-    /** An older node responds, but is sent nothing after the upgrade. If the commit needed it, all writes would wait. */
+    /** Returns why format 3 must wait, or null. Older nodes get no entries after the upgrade, so the others must be able to commit alone. */
     public Obstacle obstacle() {
         Configuration current = raft.configuration();
         IntPredicate storesWrites = id -> !isSilent(id) && !raft.isFull(id);

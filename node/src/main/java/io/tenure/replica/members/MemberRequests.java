@@ -46,7 +46,7 @@ public final class MemberRequests {
     private final List<Settings.Member> listed;
     private final IntFunction<String> statedAddress;
 
-    /** The members to which the settings give a read lease; empty once that needs no more attention. */
+    /** The members to which the settings give a read lease. The list is cleared if those leases are refused. */
     private List<Integer> holdersInSettings;
 
     /** {@code random} draws the cluster UID. {@code statedAddress} returns the peer address in a member's handshake, or the empty string. */

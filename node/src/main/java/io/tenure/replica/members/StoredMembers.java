@@ -14,11 +14,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * What a data directory says of the members before its log is replayed. It decides whether the list in the settings is the
- * founding configuration.
+ * The members that a data directory records, as known before its log is replayed.
  *
- * @param founding the configuration until the log has one
- * @param cached the newest configuration that the node has heard of; null if there is none
+ * @param founding the configuration that applies until the log has one
+ * @param cached the newest configuration that the node has heard of, or null
  * @param empty founding members that the operator has declared to have no data, with {@code tenure begin}
  */
 public record StoredMembers(Configuration founding, Configuration cached, SortedSet<Integer> empty) {
@@ -33,8 +32,8 @@ public record StoredMembers(Configuration founding, Configuration cached, Sorted
             return of(settings, file.configuration().founders(), file.configuration());
         }
         List<Integer> noted = files.members().founders().orElse(settings.memberIds());
-        // The log is searched only if the file may have been lost. The core then finds the members in the log by
-        // itself.
+        // The log is searched only if configuration.txt may have been lost. The core later reads the members from the
+        // log.
         Optional<Configuration> logged = noted.equals(settings.memberIds()) && !file.exists()
                 ? Optional.empty()
                 : LoggedMembers.find(disk, settings.nodeFolder());

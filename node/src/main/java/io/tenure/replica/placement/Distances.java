@@ -11,7 +11,7 @@ import java.util.TreeMap;
 public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
     public static final long UNKNOWN = -1;
 
-    /** Between two members, as the one or else the other has measured it. */
+    /** The round-trip time as measured by {@code from}, or otherwise by {@code to}, or {@link #UNKNOWN}. */
     public long between(int from, int to) {
         if (from == to) {
             return 0;
@@ -31,7 +31,7 @@ public record Distances(SortedMap<Integer, SortedMap<Integer, Long>> nanos) {
         return nanos.containsKey(from) ? nanos.get(from).get(to) : null;
     }
 
-    /** What the member would wait as leader until a majority has answered. */
+    /** The round-trip time from this leader to its nearest majority, or {@link #UNKNOWN}. */
     long toMajority(int leader, List<Integer> members) {
         List<Long> others = new ArrayList<>();
         for (int member : members) {

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 final class LeaderChoice {
     static final int NOBODY = -1;
 
-    /** A leadership that lasts for so many times the while has not failed. */
+    /** A leadership that lasts this many settle times clears the member's failures. */
     private static final int STEADY = 10;
 
     private static final int DOUBLINGS_MAX = 6;
 
-    /** A member is faster only if clients would wait for less than this share of what they wait now... */
+    /** A member counts as faster only if it would reduce client latency to this fraction or less. */
     private static final double FASTER_SHARE = 0.8;
-    /** ... and for so much less. */
+    /** A member counts as faster only if it would also save at least this much time. */
     private static final double FASTER_NANOS = 1_000_000;
 
     /**
@@ -41,18 +41,13 @@ final class LeaderChoice {
     private long leadsSinceNanos;
     private long ledUntilNanos;
 
-    /**
-     * Chooses among members.
-     *
-     * @param settleNanos the while
-     * @param ranks how much each member is wanted: the more, the larger
-     */
+    /** {@code ranks} maps each member to its rank. A higher rank is preferred. */
     LeaderChoice(long settleNanos, Map<Integer, Integer> ranks) {
         this.settleNanos = settleNanos;
         this.ranks = ranks;
     }
 
-    /** Who leads now. Told on every member as time goes by, so that whoever leads next knows who came and went. */
+    /** Records the current leader. Every member calls this in each turn, so that the next leader knows who led only briefly. */
     void onLeader(long now, int newLeader, long term) {
         if (leader == NOBODY || term != leaderTerm) {
             if (leader != NOBODY) {
@@ -66,7 +61,7 @@ final class LeaderChoice {
         ledUntilNanos = now;
     }
 
-    /** To have made room for a member that is wanted more is no failure. */
+    /** A short leadership counts as a failure, unless the next leader has a higher rank. */
     private void onLeadershipOver(int next) {
         if (ledUntilNanos - leadsSinceNanos >= STEADY * settleNanos) {
             failures.remove(leader);
@@ -75,13 +70,13 @@ final class LeaderChoice {
         }
     }
 
-    /** The member did not take over, or not for long. */
+    /** Doubles the settle time of a member that did not take over, or led only briefly. */
     void onFailure(int node) {
         failures.put(node, Math.min(failures.getOrDefault(node, 0) + 1, DOUBLINGS_MAX));
         betterSinceNanos.remove(node);
     }
 
-    /** How long a member must have been better, and well, before it is to lead. */
+    /** How long this member must be healthy and better than the leader before it gets the leadership. */
     long settleMillis(int node) {
         return TimeUnit.NANOSECONDS.toMillis(settleNanos(node));
     }
@@ -90,7 +85,7 @@ final class LeaderChoice {
         return settleNanos << failures.getOrDefault(node, 0);
     }
 
-    /** The one that the present leader should hand over to now, or {@link #NOBODY}. */
+    /** Returns the member to transfer leadership to now, or {@link #NOBODY}. */
     int choose(long now, Candidate present, List<Candidate> others) {
         Candidate best = null;
         for (Candidate each : others) {

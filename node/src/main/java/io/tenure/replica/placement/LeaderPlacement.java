@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaderPlacement {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderPlacement.class);
 
-    /** Fewer requests say too little of where clients are. */
+    /** With fewer recent requests, the clients' locations are too uncertain to choose a leader by latency. */
     private static final int REQUESTS_MIN = 100;
 
     private final SettingsPlacement wanted;
@@ -43,16 +43,16 @@ public final class LeaderPlacement {
     private final LeaderChoice choice;
     private final PeerRoundTrips roundTrips;
     private final LeadershipLog leadership = new LeadershipLog();
-    /** The voters, of which one leads. */
+    /** Only the voters, because a learner cannot lead. */
     private List<Member> members = List.of();
 
     private List<Integer> ids = List.of();
     private boolean leads;
-    /** The last look, or when this leadership began. */
+    /** The time of the last evaluation of the candidates, or the start of this leadership. */
     private long lookedNanos;
-    /** What was committed at the last look: who has that by now has caught up. Nobody has before the first look. */
+    /** The commit index at the last evaluation. A follower that has reached it counts as caught up. */
     private long lookedCommitIndex;
-    /** The one that is to take over, or {@link LeaderChoice#NOBODY}. */
+    /** The target of the transfer in progress, or {@link LeaderChoice#NOBODY}. */
     private int successor = LeaderChoice.NOBODY;
 
     public LeaderPlacement(Settings settings, PlacementState board) {
@@ -82,17 +82,17 @@ public final class LeaderPlacement {
         return roundTrips.own();
     }
 
-    /** Takes in what is about distances. */
+    /** Handles a ping or its response. */
     public void receive(long now, int from, PeerMessage message) {
         roundTrips.receive(now, from, message);
     }
 
-    /** Hands over what is to be sent to peers. */
+    /** Sends the pending pings and responses. */
     public void send(PeerSender sender) {
         roundTrips.send(sender);
     }
 
-    /** Once a turn; the transfer that the core is to begin, or null. */
+    /** Call it once in each turn. Returns the transfer that the core should start, or null. */
     public Input.Transfer turn(long now, Raft raft) {
         roundTrips.turn(now);
         if (ids.size() > 1) {
@@ -110,9 +110,9 @@ public final class LeaderPlacement {
             return null;
         }
         if (!leads) {
-            // Not at once: clients wait for the first turns of a leader, and this has time.
+            // The first evaluation waits for an election timeout, so that a new leader serves its clients first.
             leads = true;
-            // Of an earlier leadership, and nobody may have asked anything since.
+            // Discard the client locations from an earlier leadership, which may be outdated.
             board.clients().set(List.of());
             lookedNanos = now;
             lookedCommitIndex = Long.MAX_VALUE;

@@ -18,7 +18,7 @@ final class LeadershipLog {
     private boolean hasWarned;
     private long lastLeaderNanos;
 
-    /** Looks at the core in each turn. */
+    /** Call it once in each turn. */
     void look(long now, Raft raft) {
         warnIfLeaderless(now, raft);
         if (raft.leader() == leader && (raft.currentTerm() == term || leader == Raft.NO_LEADER)) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class PeerRoundTrips {
     static final long EVERY_NANOS = 2_000_000_000L;
 
-    /** The shortest of so many counts: load on a node makes its answers late, the leader's most, but not the way longer. */
+    /** The minimum of this many samples is used, because load delays responses without changing the network distance. */
     private static final int SAMPLES_MAX = 9;
 
     private final int self;
@@ -48,7 +48,7 @@ final class PeerRoundTrips {
         Stream.of(samples, told, durations).forEach(byPeer -> byPeer.keySet().retainAll(peers));
     }
 
-    /** All that were measured, by peer. Any thread. */
+    /** The histograms of all measured round trips, by peer. Any thread may read them. */
     SortedMap<Integer, LatencyHistogram> durations() {
         return durations;
     }
@@ -76,7 +76,6 @@ final class PeerRoundTrips {
         }
     }
 
-    /** Notes whether it is time to ping again. */
     void turn(long now) {
         if (!pinged || now - pingedNanos >= EVERY_NANOS) {
             pinged = true;
@@ -86,7 +85,7 @@ final class PeerRoundTrips {
         }
     }
 
-    /** Hands over what is to be sent. What is lost is not missed. */
+    /** Sends the pending pings and responses. Lost ones are not retried. */
     void send(PeerSender sender) {
         for (int i = 0; i < answersDue.size(); i++) {
             sender.send(answersDue.get(i), new Pong(answers.get(i), measured()));
@@ -105,7 +104,7 @@ final class PeerRoundTrips {
         return measured;
     }
 
-    /** All that is known, from and to. */
+    /** Combines this node's measurements with those that its peers have reported. */
     Distances distances() {
         SortedMap<Integer, SortedMap<Integer, Long>> all = new TreeMap<>(told);
         all.put(self, own());

@@ -21,7 +21,7 @@ final class WaitForecast {
     private final double reads;
     private final double writes;
 
-    /** Rests on these groups; if none has asked for anything, on one at each member whose distances are known. */
+    /** If the groups have made no requests, the forecast assumes one client next to each member whose distances are known. */
     WaitForecast(List<Integer> members, List<Integer> holders, Distances distances, List<ClientGroup> groups) {
         this.holders = holders;
         this.members = members;
@@ -49,7 +49,7 @@ final class WaitForecast {
         return writes;
     }
 
-    /** Null if too little is known. */
+    /** Returns the latencies with this leader, or null if a round-trip time is unknown. */
     Waits of(int leader) {
         long commitNanos = commitNanos(leader, holders);
         if (commitNanos == Distances.UNKNOWN) {
@@ -62,7 +62,7 @@ final class WaitForecast {
             if (nanos == Distances.UNKNOWN) {
                 return null;
             }
-            // Who has only read so far tells where writes will come from, too, if nobody has written.
+            // If there have been only reads or only writes, assume that the other kind comes from the same clients.
             forReads.add(
                     Math.min(nanos, nanosToNearestHolder(group)),
                     reads > 0 ? group.reads() : group.reads() + group.writes());
@@ -75,7 +75,7 @@ final class WaitForecast {
                 forWrites.p99Nanos() + commitNanos);
     }
 
-    /** What a read lease of this member changes; null if too little is known. */
+    /** Returns how a read lease for this member changes the latencies, or null if a round-trip time is unknown. */
     ReadLeaseEffect ofReadLease(int leader, int member) {
         List<Integer> others =
                 holders.stream().filter(holder -> holder != member).toList();
@@ -111,7 +111,7 @@ final class WaitForecast {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The way to the leader, of many requests. */
+    /** A distribution of latencies, weighted by the number of requests. */
     private static final class Waiting {
         private static final double P99 = 0.99;
 
@@ -141,14 +141,14 @@ final class WaitForecast {
         }
     }
 
-    /** What a request takes on average; as many reads as writes if there were none. */
+    /** The mean latency of reads and writes together. Without recorded requests, both have the same weight. */
     double meanNanos(Waits waits) {
         return reads + writes > 0
                 ? (reads * waits.readMeanNanos() + writes * waits.writeMeanNanos()) / (reads + writes)
                 : (waits.readMeanNanos() + waits.writeMeanNanos()) / 2.0;
     }
 
-    /** As the clients have measured it, or else by way of the member that they are nearest to. */
+    /** The round trip that the clients have measured, or otherwise an estimate through their nearest member. */
     private long nanosTo(int leader, ClientGroup group) {
         Long told = group.roundTripNanos().get(leader);
         if (told != null) {

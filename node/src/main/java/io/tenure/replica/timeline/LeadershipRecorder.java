@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class LeadershipRecorder {
     static final int TERMS_MAX = 64;
 
-    /** A leader whose process is gone this soon after it gave up has done so in order to stop. */
+    /** If a leader's process exits this soon after its leadership ended, the end is attributed to a shutdown. */
     private static final long STOP_MILLIS_MAX = 3_000;
 
     private final Raft raft;
@@ -147,7 +147,7 @@ public final class LeadershipRecorder {
         hasChanged = true;
     }
 
-    /** A follower that has lost contact for a while finds the same leader again, and continues its record. */
+    /** Starts the record of a leadership, or reopens it if a follower finds the same leader again after losing contact. */
     private void begin(long now) {
         if (!isLastCurrent()) {
             if (terms.size() == TERMS_MAX) {
@@ -179,7 +179,7 @@ public final class LeadershipRecorder {
             if (!last.hasFirstLeaseMillis() && leases.isHeld()) {
                 last.setFirstLeaseMillis(millis(now));
             }
-            // A transfer may be abandoned. The only one that begins without an input is that of a leader that is being
+            // An abandoned transfer clears the cause. A transfer without a known cause means the leader is being
             // removed.
             cause = !raft.holdsRequests() ? End.END_UNKNOWN : cause == End.END_UNKNOWN ? End.END_REMOVAL : cause;
         }

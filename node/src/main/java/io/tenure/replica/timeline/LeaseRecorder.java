@@ -14,7 +14,7 @@ final class LeaseRecorder {
     private final long startNanos;
     private final List<LeaseRecord> records = new ArrayList<>();
 
-    /** Null while the node has none. */
+    /** The current lease, or null. */
     private Lease held;
 
     private long renewedNanos;

@@ -16,7 +16,7 @@ public final class UserLines {
     private final StoreReader store;
     private final Supplier<Users> users;
 
-    /** The log has no {@code USER} line after this index. Entries that were not seen being appended may be such lines. */
+    /** The log has no {@code USER} entry after this index. After a restart or a snapshot, it is only an upper bound. */
     private final AtomicLong lastIndex;
 
     /** {@code recoveredIndex} is the last index of the log at startup. */
@@ -47,7 +47,7 @@ public final class UserLines {
         return store.appliedIndex() >= lastIndex.get();
     }
 
-    /** Whether a check against this version of the users holds at the end of the log. */
+    /** Whether this version of the user table is still the one at the end of the log. */
     public boolean isCurrent(long usersVersion) {
         return usersVersion == Users.ANY_VERSION
                 || (areAllApplied() && usersVersion == users.get().version());

@@ -67,13 +67,13 @@ public final class UserRequests {
         return next == null ? settled(ticket, request.getName(), users) : append(ticket, next, users, step);
     }
 
-    /** A leader that was replaced must not report that a user is gone, or has some rights. */
+    /** Without a lease this leader may have been replaced, and would report outdated users. */
     private boolean holdsLease() {
         Lease lease = raft.lease();
         return lease != null && clock.nanoTime() - lease.endNanos() < 0;
     }
 
-    /** Returns the user's next line, or null if the request changes nothing. */
+    /** Returns the user's new record, or null if the request changes nothing. */
     private static User changed(UsersRequest request, Users users) {
         User current = users.named(request.getName());
         UserRecord record =

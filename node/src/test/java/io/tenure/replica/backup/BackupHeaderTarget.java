@@ -8,7 +8,6 @@ import io.tenure.protocol.BackupHeader;
 public final class BackupHeaderTarget {
     private BackupHeaderTarget() {}
 
-    /** Runs the target once. */
     public static void run(byte[] input) {
         try {
             assertThat(input).startsWith(BackupHeader.parse(input).toBytes());

@@ -62,7 +62,7 @@ final class BackupStageTest {
         assertThat(part(0, 10, 0).download()).isNotZero();
     }
 
-    /** A wish for an index that never comes would hide all other wishes for a snapshot. */
+    /** A request for an index that is never reached would mask all other requests for a snapshot. */
     @Test
     void aNodeThatIsBehindAsksForNoSnapshot() {
         assertThat(part(0, 21, 0).isBehind()).isTrue();

@@ -34,7 +34,7 @@ final class CheckRoundTest {
     }
 
     @Test
-    void theSizesOfBothTreesCount() {
+    void differentKeyCountsAreADifference() {
         CheckResult result = result(THREE, hash(1), hash(1).setKeys(1), hash(1).setExpiringKeys(1));
 
         assertThat(result.getUndecided()).isTrue();

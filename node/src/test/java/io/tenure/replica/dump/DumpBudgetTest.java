@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What is applied together is counted together, as each alone would be. */
+/** A batch of statements counts like the same statements one at a time. */
 final class DumpBudgetTest {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DumpBudget budget = new DumpBudget(3, 5);
 
     @Test
-    void aSecondTakesSoManyAndNoMore() {
+    void limitsTheStatementsPerSecond() {
         assertThat(budget.take(2, 5)).isEqualTo(2);
         assertThat(budget.take(5, 6)).isEqualTo(1);
         assertThat(budget.take(1, 5 + SECOND_NANOS - 1)).isZero();
@@ -20,7 +20,7 @@ final class DumpBudgetTest {
     }
 
     @Test
-    void whatIsLeftOutIsCountedAndNamed() {
+    void theSummaryHasTheCountAndRangeOfDroppedStatements() {
         assertThat(budget.leaveOut(17, 20)).isTrue();
         assertThat(budget.leaveOut(21, 1250)).isFalse();
         assertThat(budget.leaveOut(2)).isFalse();

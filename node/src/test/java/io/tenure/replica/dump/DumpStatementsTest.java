@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Word for word, as scripts look for them; this node is 1. */
+/** Scripts match the statements word for word. The tests format them as node 1. */
 final class DumpStatementsTest {
     private static final DumpStatements STATEMENTS = new DumpStatements(1, true);
 
     @Test
-    void eventsAreToldWordForWord() {
+    void eventsHaveTheirExactWording() {
         Map<Kind, String> expected = new EnumMap<>(Map.of(
                 Kind.HEARTBEAT, "Leader 1 sending heartbeat & Renewing Lease",
                 Kind.LEASE_RENEWAL_FAILED, "Leader 1 lease renewal failed. Stepping Down.",
@@ -52,7 +52,7 @@ final class DumpStatementsTest {
     }
 
     @Test
-    void requestsAreToldWithTheirOperation() {
+    void aRequestStatementShowsTheOperation() {
         assertThat(STATEMENTS.received("SET", "x", "6")).isEqualTo("Node 1 (leader) received an SET x 6 request.");
         assertThat(STATEMENTS.received("GET", "x", null)).isEqualTo("Node 1 (leader) received an GET x request.");
     }
@@ -93,9 +93,9 @@ final class DumpStatementsTest {
         return buffer.getStringWithoutLengthUtf8(0, length);
     }
 
-    /** Only a leader is called one. */
+    /** Only the leader's statement contains "(leader)". */
     @Test
-    void commitsAreToldByRole() {
+    void theCommitStatementDependsOnTheRole() {
         Entry set = LineEncoder.set("x", "6", 5, 1, 12);
         Entry noOp = LineEncoder.noOp(12);
 
@@ -116,7 +116,7 @@ final class DumpStatementsTest {
     }
 
     @Test
-    void longOperationsAreCutBetweenCharacters() {
+    void longOperationsAreTruncatedBetweenCharacters() {
         int room = DumpStatements.OPERATION_BYTES_MAX - "SET x ".length();
         String fits = "y".repeat(room);
         String tooLong = "y".repeat(room - 2) + "\u00e9\u00e9";

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The stage, given turns by hand under a clock that stands still unless moved. */
+/** The tests run the stage's turns themselves, with a manual clock. */
 final class DumpWriterTest {
     private static final String COMMITTED = "Node 0 committed the entry SET x 6 to the state machine";
     private static final Entry ENTRY = LineEncoder.set("x", "6", 5, 1, 12);
@@ -38,7 +38,7 @@ final class DumpWriterTest {
     private long now = 1_000_000_000_000L;
 
     @Test
-    void idleStageRestsAndLeavesNoFile() throws IOException {
+    void anIdleStageSleepsAndCreatesNoFile() throws IOException {
         DumpWriter writer = writer(2000);
         assertThat(writer.doWork()).isZero();
         assertThat(writer.wakeAtNanos()).isEqualTo(Stage.NEVER);
@@ -86,7 +86,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void everythingIsToldInTheOrderInWhichItHappened() throws IOException {
+    void statementsKeepTheirOrder() throws IOException {
         DumpWriter writer = writer(2000);
         writer.event(new Event(Kind.ELECTION_TIMEOUT, 0, 3));
         writer.rpcFailed(2);
@@ -109,7 +109,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aSecondTakesSoManyStatementsAndThenOneLineOnTheOthers() throws IOException {
+    void statementsOverTheRateLimitAreSummarizedInOneLine() throws IOException {
         DumpWriter writer = writer(3);
         for (int index = 14; index <= 1250; index++) {
             writer.applied(index, List.of(ENTRY), false);
@@ -127,7 +127,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void theLineOnTheOthersFollowsTheEndOfTheSecond() throws IOException {
+    void theSummaryIsWrittenAtTheEndOfTheSecond() throws IOException {
         DumpWriter writer = writer(1);
         receive(writer, "GET", "x", null);
         receive(writer, "GET", "x", null);
@@ -143,7 +143,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aBudgetOfNothingStillSaysHowMany() throws IOException {
+    void aLimitOfZeroStillWritesTheSummary() throws IOException {
         DumpWriter writer = writer(0);
         writer.applied(5, List.of(ENTRY), false);
         assertThat(rings).hasValue(1);
@@ -152,9 +152,9 @@ final class DumpWriterTest {
         assertThat(lines()).containsExactly("... 1 more statement, entry 5");
     }
 
-    /** The half of the ring that entries can't have is for what the reader must not miss. */
+    /** Half of the ring is reserved for statements about elections and leases. */
     @Test
-    void electionsAreToldHoweverManyEntriesWait() throws IOException {
+    void aFloodOfEntriesDisplacesNoLeadershipStatement() throws IOException {
         DumpWriter writer = writer(1_000_000);
         for (int index = 1; index <= 100_000; index++) {
             writer.applied(index, List.of(ENTRY), false);
@@ -174,7 +174,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aCrowdedRingCallsTheStageBeforeItsTime() throws IOException {
+    void aFillingRingWakesTheStageEarly() throws IOException {
         DumpWriter writer = writer(1_000_000);
         writer.event(LEADER);
         writer.doWork();
@@ -187,7 +187,7 @@ final class DumpWriterTest {
         assertThat(lines()).hasSizeGreaterThan(1000);
     }
 
-    /** 50,000 entries a second pass by; what is left out must not make garbage. */
+    /** Under load nearly all statements are dropped, so dropping one must not allocate. */
     @Test
     void leavingOutAllocatesNothing() {
         DumpWriter writer = writer(1);
@@ -210,7 +210,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void fullFilesAreKeptUpToTheirNumber() throws IOException {
+    void rotationKeepsTheConfiguredNumberOfFiles() throws IOException {
         DumpWriter writer = writer(new Settings.Dump(true, 1_000_000, 4096, 2));
         for (int term = 1; term <= 400; term++) {
             writer.event(new Event(Kind.BECAME_LEADER, 0, term));
@@ -233,7 +233,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void olderFilesGoWhenFewerAreToBeKept() throws IOException {
+    void rotationDeletesOldFilesAfterTheLimitIsLowered() throws IOException {
         Files.writeString(folder.resolve("dump.1.txt"), "one\n");
         Files.writeString(folder.resolve("dump.7.txt"), "seven\n");
         Files.writeString(folder.resolve("dump.txt"), "x".repeat(4090) + "\n");
@@ -257,7 +257,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aDiskThatRefusesStopsNothingAndLosesNothing() throws IOException {
+    void failedWritesAreRetriedWithoutLoss() throws IOException {
         DumpWriter writer = writer(2000);
         writer.event(LEADER);
         writer.doWork();
@@ -281,9 +281,9 @@ final class DumpWriterTest {
                         "Node 0 became the leader for term 12");
     }
 
-    /** Statements must not take the room that votes need. */
+    /** Statements must not use the disk space that the node needs to persist its vote. */
     @Test
-    void theReserveIsLeftToOthers() throws IOException {
+    void theDiskReserveIsNotUsed() throws IOException {
         DumpWriter writer = new DumpWriter(
                 disk,
                 folder.toString(),
@@ -303,7 +303,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void aDiskThatRefusesForLongMakesTheRingFullAndNothingElse() throws IOException {
+    void aLongDiskFailureOnlyDropsStatements() throws IOException {
         DumpWriter writer = writer(1_000_000);
         disk.refuseAfterBytes(0);
         for (int i = 0; i < 100_000; i++) {
@@ -319,7 +319,7 @@ final class DumpWriterTest {
     }
 
     @Test
-    void switchedOffItWritesNothing() throws IOException {
+    void aDisabledDumpWritesNothing() throws IOException {
         DumpWriter writer = writer(new Settings.Dump(false, 2000, 4096, 2));
         writer.event(LEADER);
         writer.applied(1, List.of(ENTRY), true);
@@ -332,7 +332,7 @@ final class DumpWriterTest {
         assertThat(names()).isEmpty();
     }
 
-    /** Several producers, one stage on its own thread: every statement that fits is there once, each producer's in order. */
+    /** With concurrent producers, each statement is written once, and in its producer's order. */
     @Test
     void producersDoNotDisturbEachOther() throws Exception {
         StageThread[] thread = new StageThread[1];
@@ -382,7 +382,7 @@ final class DumpWriterTest {
                 disk, folder.toString(), new DumpStatements(0, true), dump, 0, () -> now, rings::incrementAndGet);
     }
 
-    /** Gives turns when they are due, as long as one is. */
+    /** Runs turns and advances the clock until the stage is idle. */
     private void runUntilRest(DumpWriter writer) {
         for (int turn = 0; turn < 100; turn++) {
             int work = writer.doWork();

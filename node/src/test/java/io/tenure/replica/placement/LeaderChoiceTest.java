@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Nodes 0 and 1 are wanted alike, node 2 more. Times are seconds; a node must have been well for ten of them. */
+/** Nodes 0 and 1 have the same rank, and node 2 a higher one. Times are in seconds, and the settle time is 10. */
 final class LeaderChoiceTest {
     private static final long SECOND = 1_000_000_000;
     private static final double UNKNOWN = Double.NaN;
@@ -16,7 +16,7 @@ final class LeaderChoiceTest {
     private long term;
 
     @Test
-    void leadershipGoesToTheHighestRankOnceItHasBeenWellForAWhile() {
+    void leadershipGoesToTheHighestRankAfterTheSettleTime() {
         lead(0, 0);
         assertThat(choose(0, true)).isEqualTo(LeaderChoice.NOBODY);
         assertThat(choose(9, true)).isEqualTo(LeaderChoice.NOBODY);
@@ -24,7 +24,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void theWhileBeginsAnewWithEachInterruption() {
+    void theSettleTimeRestartsWhenTheCandidateIsUnhealthy() {
         lead(0, 0);
         choose(0, true);
         choose(9, false);
@@ -34,7 +34,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void theWhileDoublesWithEachFailureUpToALimit() {
+    void theSettleTimeDoublesWithEachFailureUpToALimit() {
         lead(0, 0);
         long now = 0;
         for (int whiles : new int[] {1, 2, 4, 8, 16, 32, 64, 64}) {
@@ -47,7 +47,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void whoLedForAShortTimeHasFailedAndWhoLedForLongHasNot() {
+    void onlyAShortLeadershipCountsAsAFailure() {
         lead(0, 2);
         choice.onLeader(5 * SECOND, 2, term);
         lead(6, 0);
@@ -63,7 +63,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void toMakeRoomForAHigherRankIsNoFailure() {
+    void yieldingToAHigherRankIsNotAFailure() {
         LeaderChoice ranked = new LeaderChoice(10 * SECOND, Map.of(0, 1, 1, 2, 2, 3));
         ranked.onLeader(0, 1, 1);
         ranked.onLeader(SECOND, 2, 2);
@@ -75,7 +75,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void amongEqualsLeadershipGoesWhereClientsWaitClearlyLess() {
+    void amongEqualRanksAClearlyLowerLatencyWins() {
         assertThat(chosenByWait(100, 81)).isEqualTo(LeaderChoice.NOBODY);
         assertThat(chosenByWait(100, 79)).isEqualTo(1);
         assertThat(chosenByWait(1, 0.5)).as("half a millisecond").isEqualTo(LeaderChoice.NOBODY);
@@ -84,7 +84,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void nobodyIsFastEnoughToLeadInPlaceOfAHigherRank() {
+    void rankOutweighsLatency() {
         lead(0, 2);
         List<Candidate> others = List.of(new Candidate(0, true, 1e6), new Candidate(1, true, 1e6));
         choice.choose(0, new Candidate(2, true, 1e9), others);
@@ -92,7 +92,7 @@ final class LeaderChoiceTest {
                 .isEqualTo(LeaderChoice.NOBODY);
     }
 
-    /** Node 0 leads; what clients wait there and at node 1, in milliseconds. */
+    /** Returns the choice of leader 0, given the client latency with itself and with node 1 as leader. */
     private int chosenByWait(double presentMillis, double otherMillis) {
         LeaderChoice fresh = new LeaderChoice(10 * SECOND, Map.of(0, 0, 1, 0));
         fresh.onLeader(0, 0, 1);
@@ -106,7 +106,7 @@ final class LeaderChoiceTest {
         choice.onLeader(seconds * SECOND, node, ++term);
     }
 
-    /** Node 0 leads, node 1 is well, node 2 perhaps. */
+    /** Returns the choice of leader 0 while node 1 is healthy. The argument says whether node 2 is. */
     private int choose(long seconds, boolean isWell) {
         return choice.choose(
                 seconds * SECOND,

@@ -16,7 +16,7 @@ final class WaitForecastTest {
     private static final long MILLI = 1_000_000;
     private static final List<Integer> MEMBERS = List.of(0, 1, 2);
 
-    /** What only one side has measured counts for both. */
+    /** A round trip that only one side has measured applies in both directions. */
     private static final Distances DISTANCES = new Distances(new TreeMap<>(Map.of(
             0, nanos(Map.of(1, 10L, 2, 100L)),
             1, nanos(Map.of(2, 90L)))));
@@ -33,7 +33,7 @@ final class WaitForecastTest {
     }
 
     @Test
-    void aReadTakesTheWayToTheLeaderAndAWriteThatToItsMajorityAsWell() {
+    void aReadCostsTheTripToTheLeaderAndAWriteAlsoTheTripToAMajority() {
         ClientGroup near0 = new ClientGroup(0, 300, 100, nanos(Map.of(0, 1L, 1, 11L, 2, 101L)));
         ClientGroup near2 = new ClientGroup(2, 100, 100, nanos(Map.of(0, 102L, 1, 92L, 2, 2L)));
         WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0, near2));
@@ -43,14 +43,14 @@ final class WaitForecastTest {
     }
 
     @Test
-    void withoutClientsItIsAsIfThereWereSomeAtEachMember() {
+    void withoutRequestsOneClientIsAssumedAtEachMember() {
         WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of());
         assertThat(forecast.reads() + forecast.writes()).isZero();
         assertThat(forecast.of(1)).isEqualTo(waits(100 / 3.0, 90, 100 / 3.0 + 10, 100));
     }
 
     @Test
-    void aMemberThatWasNeverThereHasNoClients() {
+    void noClientIsAssumedAtAnUnmeasuredMember() {
         Distances two = new Distances(new TreeMap<>(Map.of(0, nanos(Map.of(1, 10L)))));
         WaitForecast forecast = new WaitForecast(MEMBERS, List.of(), two, List.of());
         assertThat(forecast.of(0)).isEqualTo(waits(5, 10, 15, 20));
@@ -58,14 +58,14 @@ final class WaitForecastTest {
     }
 
     @Test
-    void aWayThatClientsHaveNotMeasuredGoesByTheMemberNearestToThem() {
+    void anUnmeasuredRoundTripIsEstimatedThroughTheNearestMember() {
         ClientGroup near0 = new ClientGroup(0, 1, 1, nanos(Map.of(0, 5L)));
         assertThat(new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0)).of(2))
                 .isEqualTo(waits(105, 105, 195, 195));
     }
 
     @Test
-    void aFewStrayRequestsAreNotTheFarthestClients() {
+    void aFewDistantRequestsDoNotRaiseTheP99() {
         ClientGroup near0 = new ClientGroup(0, 1000, 0, nanos(Map.of(0, 1L)));
         ClientGroup near2 = new ClientGroup(2, 1, 0, nanos(Map.of(0, 100L)));
         Waits waits = new WaitForecast(MEMBERS, List.of(), DISTANCES, List.of(near0, near2)).of(0);
@@ -73,7 +73,7 @@ final class WaitForecastTest {
     }
 
     @Test
-    void nothingIsSaidWhileNoMajorityWasMeasured() {
+    void thereIsNoForecastUntilAMajorityIsMeasured() {
         Distances none = new Distances(new TreeMap<>());
         assertThat(new WaitForecast(MEMBERS, List.of(), none, List.of()).of(0)).isNull();
         assertThat(new WaitForecast(List.of(0), List.of(), none, List.of()).of(0))
