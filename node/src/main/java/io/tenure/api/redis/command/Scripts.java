@@ -35,8 +35,8 @@ final class Scripts {
 
     static List<Command> all() {
         return List.of(
-                evaluating("eval", Kind.WRITE, Scripts::load),
-                evaluating("eval_ro", Kind.READ, Scripts::load),
+                evaluating("eval", Kind.WRITE, (session, text) -> load(session, text, false)),
+                evaluating("eval_ro", Kind.READ, (session, text) -> load(session, text, false)),
                 evaluating("evalsha", Kind.WRITE, Scripts::find),
                 evaluating("evalsha_ro", Kind.READ, Scripts::find),
                 new Command("script", -2, Kind.LOCAL, Keys.NONE, Rights.IDENTITY, Scripts::script));
@@ -94,19 +94,19 @@ final class Scripts {
         return new Loaded(digest, script);
     }
 
-    private static Loaded load(Session session, ByteString text) {
+    private static Loaded load(Session session, ByteString text, boolean isScriptLoad) {
         String tooLong = Limits.tooLong("script", text.size(), Script.BYTES_MAX);
         if (tooLong != null) {
             throw new CommandException(REFUSED + tooLong);
         }
         String digest = Sha1.of(text.toByteArray());
         Script script = cached(session, digest);
-        if (script == null) {
+        if (script == null || isScriptLoad) {
             script = Script.of(text);
             // A caller who may not run it must not push the scripts of others out of the cache.
             if (script.lock() != null
                     || (session.port().scriptRunner() != null && session.login().may(Needs.of(Privilege.SCRIPTS)))) {
-                session.state.scripts.put(session.login().owner(), digest, script);
+                session.state.scripts.put(session.login().owner(), digest, script, isScriptLoad);
             }
         }
         return new Loaded(digest, script);
@@ -133,7 +133,7 @@ final class Scripts {
         return switch (request.word(1)) {
             case "load" -> {
                 Command.requireCount(request, 3, 3);
-                Loaded loaded = load(session, request.bytes(2));
+                Loaded loaded = load(session, request.bytes(2), true);
                 yield loaded.script.lock() == null
                         ? inLua(session, loaded, ScriptCall.newBuilder().setCompileOnly(true))
                         : Plan.of(Reply.of(loaded.digest));

@@ -5,23 +5,23 @@ import java.util.Map;
 
 /**
  * The scripts that EVALSHA finds on one node, by their owner and the digest of their text. A user cannot see or flush those of another.
- * The least recently used one is dropped when there are too many. Confined to the network thread.
+ * SCRIPT LOAD and EVAL have separate limits, so that EVAL never evicts a loaded script. Confined to the network thread.
  */
 public final class LoadedScripts {
-    private static final int SCRIPTS_MAX = 1000;
+    private static final int LOADED_MAX = 10_000;
+    private static final int EVALUATED_MAX = 1000;
     private static final long BYTES_MAX = 8 << 20;
 
     private record Id(String owner, String digest) {}
 
-    private final Map<Id, Script> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
+    private final Cache loaded = new Cache(LOADED_MAX);
+    private final Cache evaluated = new Cache(EVALUATED_MAX);
 
     /** What a draft is based on; otherwise null. */
     private final LoadedScripts base;
 
     /** The user whose scripts this draft has flushed, or null. A draft has only one user. */
     private String flushedOwner;
-
-    private long bytes;
 
     public LoadedScripts() {
         this(null);
@@ -41,41 +41,70 @@ public final class LoadedScripts {
         if (flushedOwner != null) {
             base.flush(flushedOwner);
         }
-        leastRecentFirst.forEach((id, script) -> base.put(id.owner(), id.digest(), script));
+        evaluated.leastRecentFirst.forEach((id, script) -> base.put(id.owner(), id.digest(), script, false));
+        loaded.leastRecentFirst.forEach((id, script) -> base.put(id.owner(), id.digest(), script, true));
         return base;
     }
 
     /** Returns null if there is no such script. */
     public Script get(String owner, String digest) {
-        Script script = leastRecentFirst.get(new Id(owner, digest));
+        Id id = new Id(owner, digest);
+        Script script = loaded.leastRecentFirst.getOrDefault(id, evaluated.leastRecentFirst.get(id));
         return script != null || base == null || flushedOwner != null ? script : base.get(owner, digest);
     }
 
-    public void put(String owner, String digest, Script script) {
+    public void put(String owner, String digest, Script script, boolean isFromScriptLoad) {
+        Id id = new Id(owner, digest);
+        Cache cache = isFromScriptLoad || loaded.leastRecentFirst.containsKey(id) ? loaded : evaluated;
         remove(owner, digest);
-        leastRecentFirst.put(new Id(owner, digest), script);
-        bytes += script.text().size();
-        while (leastRecentFirst.size() > SCRIPTS_MAX || bytes > BYTES_MAX) {
-            Id oldest = leastRecentFirst.keySet().iterator().next();
-            remove(oldest.owner(), oldest.digest());
-        }
+        cache.add(id, script);
     }
 
     public void remove(String owner, String digest) {
-        Script removed = leastRecentFirst.remove(new Id(owner, digest));
-        bytes -= removed == null ? 0 : removed.text().size();
+        Id id = new Id(owner, digest);
+        loaded.remove(id);
+        evaluated.remove(id);
     }
 
     public void flush(String owner) {
-        leastRecentFirst.keySet().stream()
-                .filter(id -> id.owner().equals(owner))
-                .toList()
-                .forEach(id -> remove(owner, id.digest()));
+        loaded.flush(owner);
+        evaluated.flush(owner);
         flushedOwner = owner;
     }
 
     /** The number of scripts of all users. */
     public int size() {
-        return leastRecentFirst.size();
+        return loaded.leastRecentFirst.size() + evaluated.leastRecentFirst.size();
+    }
+
+    /** Drops the least recently used script when it is full. */
+    private static final class Cache {
+        private final Map<Id, Script> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
+        private final int scriptsMax;
+        private long bytes;
+
+        Cache(int scriptsMax) {
+            this.scriptsMax = scriptsMax;
+        }
+
+        void add(Id id, Script script) {
+            leastRecentFirst.put(id, script);
+            bytes += script.text().size();
+            while (leastRecentFirst.size() > scriptsMax || bytes > BYTES_MAX) {
+                remove(leastRecentFirst.keySet().iterator().next());
+            }
+        }
+
+        void remove(Id id) {
+            Script removed = leastRecentFirst.remove(id);
+            bytes -= removed == null ? 0 : removed.text().size();
+        }
+
+        void flush(String owner) {
+            leastRecentFirst.keySet().stream()
+                    .filter(id -> id.owner().equals(owner))
+                    .toList()
+                    .forEach(this::remove);
+        }
     }
 }
