@@ -144,6 +144,15 @@ final class BatchTest {
     }
 
     @Test
+    void theErrorOfAReadNeverSaysThatItsOutcomeIsUnknown() throws Exception {
+        assertThat(answers(new Result.Failed(Result.Failure.UNKNOWN, 0, 1, "outcome unknown: why", null), "TTL n"))
+                .containsExactly("-TRYAGAIN a node is slow or unreachable; why");
+        String denied = "outcome unknown: an earlier attempt may have taken effect, and its retry was denied: why";
+        assertThat(answers(new Result.Failed(Result.Failure.UNKNOWN, 0, 1, denied, null, Outcome.DENIED), "TTL n"))
+                .containsExactly("-NOPERM No permissions to access a key: why");
+    }
+
+    @Test
     void aTimeoutBlamesAMissingLeaderOnlyIfTheNodeKnowsNone() {
         Result.Failed timeout = new Result.Failed(Result.Failure.NOT_DONE, -1, -1, "why", null);
         assertThat(Failures.of(Planning.session(false, 1), timeout))

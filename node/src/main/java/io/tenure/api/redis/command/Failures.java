@@ -15,6 +15,10 @@ public final class Failures {
     private static final String OLD_LEADER =
             "ERR the leader's version lacks this command, so upgrade all nodes first; ";
 
+    /** How the forwarder begins the reason of any transaction that may have reached the leader, even of one that only reads. */
+    private static final Pattern UNKNOWN_OUTCOME =
+            Pattern.compile("^outcome unknown: (an earlier attempt .*? denied: )?");
+
     private Failures() {}
 
     /** The first word tells clients whether they may send it again: all but UNKNOWN mean that it is certainly not done. */
@@ -55,7 +59,7 @@ public final class Failures {
                                 Result.Failure.NOT_DONE,
                                 failed.node(),
                                 failed.term(),
-                                failed.reason(),
+                                UNKNOWN_OUTCOME.matcher(failed.reason()).replaceFirst(""),
                                 null,
                                 failed.refusal() == Outcome.DENIED ? Outcome.DENIED : Outcome.OUTCOME_UNSPECIFIED))
                 : of(session, failed);
