@@ -77,6 +77,7 @@ public final class ClientGateway implements Stage {
     private final ClientQueues queues;
     private final ReplicaView replica;
     private final ClientRing ring;
+    private final KeyReservations reservations;
     private final GatewayLimits limits;
     private final RequestValidator requests;
     private final LeaseRead leaseRead;
@@ -147,6 +148,7 @@ public final class ClientGateway implements Stage {
         this.replica = replica;
         this.ring = queues.requests();
         this.limits = limits;
+        this.reservations = new KeyReservations(queues, clock, limits, this::refuseAfterWaiting);
         this.requests = new RequestValidator(limits);
         this.leaseRead = new LeaseRead(replica.published().lease::get, replica.store(), clock, KeyHash::of);
         this.holderRead = new LeaseRead(replica.published().readLease::get, replica.store(), clock, KeyHash::of);
@@ -468,7 +470,11 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, request.getId(), Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(client, request.getId(), ticket, ring.offerTransaction(ticket, request, gate.usersVersion()));
+            handOver(
+                    client,
+                    request.getId(),
+                    ticket,
+                    reservations.offerTransaction(ticket, request, gate.usersVersion()));
         }
     }
 
@@ -529,7 +535,7 @@ public final class ClientGateway implements Stage {
         }
         long ticket = take(client, id, Tickets.Kind.WRITE);
         if (ticket != Tickets.NONE) {
-            handOver(client, id, ticket, ring.offerWrite(ticket, write, gate.usersVersion()));
+            handOver(client, id, ticket, reservations.offerWrite(ticket, write, gate.usersVersion()));
         }
     }
 
@@ -648,6 +654,10 @@ public final class ClientGateway implements Stage {
         }
     }
 
+    private void refuseAfterWaiting(long ticket) {
+        send(ticket, slot -> responses.busy(tickets.requestId(slot), "the queue of requests is full"));
+    }
+
     private void refuseBusy(Client client, long id, String reason) {
         respond(client, responses.busy(id, reason));
         pause(client);
@@ -686,6 +696,7 @@ public final class ClientGateway implements Stage {
         isNowKnown = false;
         int count = flushesOwed == 0 ? takeReplies() : 0;
         boolean watchesHaveMore = watches.turn();
+        reservations.expire(leads());
         gate.closeRevoked();
         flushAnswered();
         if (count > 0) {
@@ -862,7 +873,7 @@ public final class ClientGateway implements Stage {
 
     @Override
     public long wakeAtNanos() {
-        return watches.wakeAtNanos();
+        return Math.min(watches.wakeAtNanos(), reservations.wakeAtNanos());
     }
 
     @Override

@@ -28,6 +28,18 @@ public final class Write implements Needs {
         revision = SetFrame.ANY_REVISION;
     }
 
+    /** Returns a write that stays valid when this one is reused. */
+    Write copy() {
+        Write copy = new Write();
+        copy.begin(operation, session, birthIndex, number);
+        copy.revision = revision;
+        copy.key.wrap(new byte[key.capacity()]);
+        key.getBytes(0, copy.key.byteArray());
+        copy.value.wrap(new byte[value.capacity()]);
+        value.getBytes(0, copy.value.byteArray());
+        return copy;
+    }
+
     /** Makes it a compare-and-set, unless that is {@link SetFrame#ANY_REVISION}. */
     public void onlyAt(long newRevision) {
         revision = newRevision;

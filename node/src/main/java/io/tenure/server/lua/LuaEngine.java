@@ -131,18 +131,25 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
     }
 
     @Override
-    public List<ByteString> runBatch(String owner, List<Predicted> batch) {
+    public List<ByteString> runBatch(String owner, List<Predicted> batch) throws ScriptAbortedException {
         WorkerProcess running = worker;
         if (running == null || !running.isUsable()) {
             return List.of();
         }
         alarm.set(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax), () -> killAsTooSlow(running));
+        setRunningOwner(owner);
         try {
             return running.runBatch(owner, batch);
         } catch (IOException e) {
-            log.warn("a batch of scripts {}; each runs again alone (caller: {})", whyEnded(running, e), owner);
+            String why = whyEnded(running, e);
+            if (why.equals(ScriptAbortedException.KILLED)) {
+                log.warn("a batch of scripts {}; it had no effect (caller: {})", why, owner);
+                throw new ScriptAbortedException(why);
+            }
+            log.warn("a batch of scripts {}; each runs again alone (caller: {})", why, owner);
             return List.of();
         } finally {
+            setRunningOwner(null);
             alarm.clear();
         }
     }
@@ -228,7 +235,7 @@ public final class LuaEngine implements ScriptEngine, AutoCloseable {
     public synchronized boolean kill(String owner) {
         boolean isRunning = owner.equals(runningOwner);
         if (isRunning) {
-            worker.kill("was killed by user with SCRIPT KILL");
+            worker.kill(ScriptAbortedException.KILLED);
         }
         return isRunning;
     }

@@ -9,6 +9,10 @@ import io.tenure.client.ReadMode;
 import io.tenure.client.ReadOptions;
 import io.tenure.server.ClusterWithPorts;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -261,6 +266,87 @@ final class LuaScriptsTest {
         }
         assertThat(replies).filteredOn(reply -> !reply.startsWith(":")).isEmpty();
         play(client, "GET hot | \"" + replies.size() + '"');
+    }
+
+    @Test
+    void scriptsGetTheirTurnAmongWritersOnAllNodesAndPorts() throws Exception {
+        // The loop makes the script so slow that a write always arrives between its read and its commit.
+        String script = "redis.call('get', 'sdk') redis.call('get', 'http') local n = redis.call('get', KEYS[1]) or 0 "
+                + "for i = 1, 3e6 do end return redis.call('set', KEYS[1], n + 1)";
+        String eval = "EVAL \"" + script + "\" 1 n | ";
+        List<RespClient> connections = new ArrayList<>();
+        AtomicBoolean isDone = new AtomicBoolean();
+        AtomicLong increments = new AtomicLong();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (RespClient atLeader = new RespClient(cluster.redisPort(cluster.leader()))) {
+            play(atLeader, eval + "+OK");
+            play(client, eval + "+OK");
+            HttpClient http = HttpClient.newHttpClient();
+            HttpRequest put = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + cluster.httpPort(cluster.follower()) + "/keys/http"))
+                    .PUT(HttpRequest.BodyPublishers.ofString("x"))
+                    .build();
+            List<Callable<?>> writes = new ArrayList<>();
+            writes.add(() -> cluster.client().set("sdk", "x"));
+            writes.add(() -> assertThat(http.send(put, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(200));
+            for (int i = 0; i < 4; i++) {
+                RespClient own = new RespClient(cluster.redisPort(i % 3));
+                connections.add(own);
+                writes.add(() -> {
+                    assertThat(own.call("INCR", "n")).startsWith(":");
+                    return increments.incrementAndGet();
+                });
+            }
+            List<Future<Void>> writers = writes.stream()
+                    .map(write -> threads.submit(() -> repeat(write, isDone)))
+                    .toList();
+            ClusterWithPorts.await("the writers", () -> increments.get() > 20);
+            for (RespClient each : List.of(atLeader, client, atLeader, client)) {
+                play(each, eval + "+OK");
+                play(each, "MULTI | +OK\n" + eval + "+QUEUED\nPUBLISH c x | +QUEUED\nEXEC | [+OK, :0]");
+            }
+            isDone.set(true);
+            for (Future<Void> writer : writers) {
+                writer.get();
+            }
+        } finally {
+            isDone.set(true);
+            threads.shutdown();
+            for (RespClient connection : connections) {
+                connection.close();
+            }
+        }
+        play(client, "GET n | \"" + (increments.get() + 10) + '"');
+    }
+
+    private static Void repeat(Callable<?> write, AtomicBoolean isDone) throws Exception {
+        while (!isDone.get()) {
+            write.call();
+        }
+        return null;
+    }
+
+    @Test
+    void evalNeverEvictsAScriptThatScriptLoadHasStored() throws IOException {
+        play(client, """
+                EVAL "return 1" 0 | :1
+                EVAL "return 'loaded'" 0 | "loaded"
+                MULTI | +OK
+                SCRIPT LOAD "return 'loaded'" | +QUEUED
+                EXEC | ["b534286061d4b9e4026607613b95c06c06015ae8"]
+                EVAL "return 'loaded'" 0 | "loaded"
+                """);
+        for (int i = 2; i <= 1002; i++) {
+            assertThat(client.call("EVAL", "return " + i, "0")).isEqualTo(":" + i);
+        }
+        play(client, """
+                EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0 | -NOSCRIPT <text>
+                EVALSHA b534286061d4b9e4026607613b95c06c06015ae8 0 | "loaded"
+                SCRIPT FLUSH | +OK
+                EVALSHA b534286061d4b9e4026607613b95c06c06015ae8 0 | -NOSCRIPT <text>
+                """);
     }
 
     private static long scriptsSentToLeader() throws IOException {

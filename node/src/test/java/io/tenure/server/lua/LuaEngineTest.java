@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -116,8 +117,22 @@ final class LuaEngineTest {
         }
     }
 
+    @Test
+    void scriptKillStopsABatch() throws Exception {
+        try (LuaEngine engine = engine(folder)) {
+            run(engine, "return 1", () -> {});
+            FutureTask<List<ByteString>> batch = new FutureTask<>(() -> engine.runBatch(
+                    "owner", List.of(new ScriptEngine.Predicted(call("while true do end", ""), List.of(), List.of()))));
+            engine.scriptThread().execute(batch);
+            ClusterWithPorts.await("a batch to kill", () -> engine.kill("owner"));
+            assertThatThrownBy(batch::get).hasMessageContaining("SCRIPT KILL");
+            assertThat(engine.kill("owner")).isFalse();
+        }
+    }
+
     /** The reply to each script's call is the script's argument. */
-    private static List<Reply> runBatch(LuaEngine engine, String script, String... arguments) {
+    private static List<Reply> runBatch(LuaEngine engine, String script, String... arguments)
+            throws ScriptAbortedException {
         List<ScriptEngine.Predicted> batch = Stream.of(arguments)
                 .map(argument -> new ScriptEngine.Predicted(
                         call(script, argument),

@@ -61,7 +61,7 @@ final class BatchExecution {
             transaction.keep();
             batch.add(predicted);
         }
-        List<ByteString> values = batch.isEmpty() ? List.of() : engine.runBatch(owner, batch);
+        List<ByteString> values = batch.isEmpty() ? List.of() : runInWorker(owner, batch, submissions);
         hasFailed = values.size() < batch.size();
         if (hasFailed) {
             transaction.rollBack(false);
@@ -71,10 +71,25 @@ final class BatchExecution {
         return values;
     }
 
+    /** The worker reports only the end of a batch, so SCRIPT KILL applies to all of its scripts. */
+    private List<ByteString> runInWorker(String owner, List<Predicted> batch, List<Submission> submissions) {
+        try {
+            return engine.runBatch(owner, batch);
+        } catch (ScriptAbortedException killed) {
+            for (int i = 0; i < batch.size(); i++) {
+                submissions.get(i).killed.add(batch.get(i).script());
+            }
+            return List.of();
+        }
+    }
+
     /** Returns null if the submission cannot join the batch. */
     private Predicted callInAdvance(String owner, Submission submission) {
         ScriptRequest request = submission.request;
-        if (request.getPartsCount() != 1 || !request.getParts(0).hasScript() || request.getWatchedCount() > 0) {
+        if (request.getPartsCount() != 1
+                || !request.getParts(0).hasScript()
+                || request.getWatchedCount() > 0
+                || !submission.killed.isEmpty()) {
             return null;
         }
         ScriptCall script = request.getParts(0).getScript();

@@ -1,10 +1,13 @@
 package io.tenure.api.redis.script;
 
 import com.google.protobuf.ByteString;
+import io.tenure.protocol.proto.Reservation;
+import io.tenure.protocol.proto.TransactionRequest;
 import io.tenure.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Submissions that run one after another, and share one read and one commit. Confined to the network thread. */
 final class Round {
@@ -18,6 +21,12 @@ final class Round {
 
     /** The memory of the values that it has read, and of its replies. */
     long heldBytes;
+
+    /** Whether its reads reserve their keys at the leader. */
+    boolean reservesKeys;
+
+    /** The reservation that it has asked for and not yet ended, or null. */
+    Reservation reservation;
 
     Round(Submission first) {
         submissions.add(first);
@@ -43,6 +52,30 @@ final class Round {
                                         .filter(key -> !keys.contains(key))
                                         .count()
                         <= Submission.KEYS_MAX;
+    }
+
+    /** Makes a read reserve its keys, if this round does that. */
+    TransactionRequest reserving(TransactionRequest read) {
+        if (!reservesKeys) {
+            return read;
+        }
+        reservation = reservation == null
+                ? Reservation.newBuilder()
+                        .setId(ThreadLocalRandom.current().nextLong())
+                        .setAction(Reservation.Action.BEGIN)
+                        .build()
+                : reservation.toBuilder().setAction(Reservation.Action.EXTEND).build();
+        return read.toBuilder().setReservation(reservation).build();
+    }
+
+    /** Makes a transaction end the reservation, if there is one. */
+    TransactionRequest releasing(TransactionRequest last) {
+        if (reservation == null) {
+            return last;
+        }
+        Reservation.Builder end = reservation.toBuilder().setAction(Reservation.Action.END);
+        reservation = null;
+        return last.toBuilder().setReservation(end).build();
     }
 
     long firstDeadlineNanos() {

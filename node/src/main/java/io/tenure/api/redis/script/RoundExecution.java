@@ -171,6 +171,9 @@ final class RoundExecution {
     /** As in Redis, a script that ends with an error keeps its writes. One that is aborted does not. */
     private ScriptResult runScript(Submission submission, ScriptCall script)
             throws ReadFailedException, RoundFullException, ScriptAbortedException {
+        if (submission.killed.contains(script)) {
+            return aborted(ScriptAbortedException.KILLED);
+        }
         CallExecution calls = new CallExecution(submission.commands.open(submission.caller, script), keys, limits);
         transaction.begin();
         ByteString value = null;
@@ -179,6 +182,9 @@ final class RoundExecution {
             value = engine.run(submission.owner, script, calls);
         } catch (ScriptAbortedException e) {
             abort = e;
+            if (ScriptAbortedException.KILLED.equals(e.getMessage())) {
+                submission.killed.add(script);
+            }
         }
         if (calls.readFailure != null) {
             throw calls.readFailure;
@@ -199,8 +205,12 @@ final class RoundExecution {
             }
         }
         wasAborted = true;
+        return aborted(abort.getMessage());
+    }
+
+    private static ScriptResult aborted(String why) {
         return ScriptResult.newBuilder()
-                .setValue(ScriptValues.error("ERR the script " + abort.getMessage() + "; it had no effect"))
+                .setValue(ScriptValues.error("ERR the script " + why + "; it had no effect"))
                 .build();
     }
 }

@@ -85,6 +85,9 @@ final class RoundRunner {
             execute(round, keys, null);
             return;
         }
+        // Only this first read may begin a reservation, because a later one would block the script thread while it
+        // waits.
+        round.reservesKeys = round.submissions.stream().anyMatch(submission -> submission.reservesKeys);
         whenDone(read(round, keys), result -> {
             if (result instanceof Result.Failed failed && failed.failure() != Result.Failure.INVALID) {
                 fail(round, failed);
@@ -99,7 +102,8 @@ final class RoundRunner {
     }
 
     private CompletableFuture<Result> read(Round round, List<ByteString> keys) {
-        return cluster.transact(round.caller(), RoundKeys.readOf(keys), clock.millisUntil(round.firstDeadlineNanos()));
+        return cluster.transact(
+                round.caller(), round.reserving(RoundKeys.readOf(keys)), clock.millisUntil(round.firstDeadlineNanos()));
     }
 
     private void hold(Round round, long bytes) {
@@ -175,7 +179,7 @@ final class RoundRunner {
         commits++;
         boolean writes = commit.getStepsCount() > 0;
         int timeoutMillis = Math.max(clock.millisUntil(round.firstDeadlineNanos()), limits.commitMillisMin());
-        whenDone(cluster.transact(round.caller(), commit, timeoutMillis), result -> {
+        whenDone(cluster.transact(round.caller(), round.releasing(commit), timeoutMillis), result -> {
             if (result instanceof Result.Failed failed && writes && failed.failure() == Result.Failure.UNKNOWN) {
                 reply(
                         round,
@@ -244,6 +248,11 @@ final class RoundRunner {
 
     /** The round keeps its keys until its submissions are queued again, so that they gather in one round. */
     private void end(Round round, ObjIntConsumer<Submission> each) {
+        if (round.reservation != null) {
+            // There was no commit to end it. If this request fails, the reservation expires.
+            TransactionRequest release = round.releasing(RoundKeys.readOf(List.of()));
+            whenDone(cluster.transact(round.caller(), release, limits.commitMillisMin()), result -> {});
+        }
         for (int place = 0; place < round.submissions.size(); place++) {
             Submission submission = round.submissions.get(place);
             submission.isCommitting = false;

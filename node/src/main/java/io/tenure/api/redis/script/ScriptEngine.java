@@ -39,12 +39,14 @@ public interface ScriptEngine {
     /**
      * Runs scripts whose calls have been answered in advance, and returns their replies as {@link #run} does. The list is empty unless
      * every script has made exactly its predicted calls, and has stayed within its limits.
+     *
+     * @throws ScriptAbortedException if {@link #kill} has stopped the batch
      */
-    List<ByteString> runBatch(String owner, List<Predicted> batch);
+    List<ByteString> runBatch(String owner, List<Predicted> batch) throws ScriptAbortedException;
 
     /** The total time that the interpreter has taken to start. Any thread may call it. */
     long startupNanos();
 
-    /** Aborts the running script if it is this owner's, and returns whether it was. Any thread may call it. */
+    /** Aborts the running script or batch if it is this owner's, and returns whether it was. Any thread may call it. */
     boolean kill(String owner);
 }

@@ -75,6 +75,7 @@ public final class ScriptRunner {
             Caller caller, ScriptRequest request, ScriptCommands.Factory commands, Consumer<ScriptReply> onReply) {
         Submission submission = admit(caller, request, commands, onReply);
         if (submission != null) {
+            submission.reservesKeys = true;
             submission.timer = node.network()
                     .loop()
                     .schedule(
@@ -134,7 +135,11 @@ public final class ScriptRunner {
         submission.lastChangedKeys = changed;
         boolean isShortOfTime =
                 clock.millisUntil(submission.deadlineNanos) < node.limits().timeoutMillis() / 3 * 2;
-        route(submission, submission.conflicts >= CONFLICTS_MAX || isShortOfTime);
+        boolean isStarving = submission.conflicts >= CONFLICTS_MAX || isShortOfTime;
+        // A follower's reservation delays other writes for a round trip longer, so it is the last resort.
+        submission.reservesKeys |= isStarving || node.cluster().leads();
+        submission.mayBeHandedOver &= submission.killed.isEmpty();
+        route(submission, isStarving);
     }
 
     private void handOver(Submission submission) {
@@ -148,7 +153,12 @@ public final class ScriptRunner {
         int waitMillis = leftMillis + node.limits().commitMillisMin();
         rounds.whenDone(node.cluster().handOver(submission.caller, request, waitMillis), result -> {
             if (result instanceof Result.Failed failed && failed.failure() != Result.Failure.UNKNOWN) {
-                rounds.retry(submission, Submission.failure(failed, false), rounds::add);
+                // INVALID is no fault of the script: the leader takes no scripts, or this node has become the leader.
+                ScriptReply failure = Submission.failure(failed, false);
+                rounds.retry(
+                        submission,
+                        failure.getOutcome() == Outcome.INVALID ? Submission.WAITED_TOO_LONG : failure,
+                        rounds::add);
                 return;
             }
             handedOver++;

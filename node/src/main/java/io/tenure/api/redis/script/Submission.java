@@ -5,16 +5,18 @@ import io.tenure.client.logic.Result;
 import io.tenure.kv.txn.OptimisticTransaction;
 import io.tenure.protocol.Limits;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.ScriptCall;
 import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.ScriptRequest;
 import io.tenure.security.Caller;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** A script, or a MULTI with scripts, from its arrival until its reply. Only the network thread changes it. */
+/** A script, or a MULTI with scripts, from its arrival until its reply. Unless a field says otherwise, only the network thread changes it. */
 final class Submission {
     static final int KEYS_MAX = OptimisticTransaction.READ_KEYS_MAX;
 
@@ -40,6 +42,12 @@ final class Submission {
 
     boolean mayBeHandedOver;
     int conflicts;
+
+    /** Whether other writes to its keys must wait for it, because it would probably conflict with them again. */
+    boolean reservesKeys;
+
+    /** The scripts that SCRIPT KILL has stopped, which a retry must not run again. The script thread adds them during a round. */
+    final List<ScriptCall> killed = new ArrayList<>();
 
     /** The keys that are known to have caused its last conflict. */
     List<ByteString> lastChangedKeys = List.of();

@@ -10,6 +10,8 @@ import io.tenure.protocol.proto.KeyCondition;
 import io.tenure.protocol.proto.KeyStep;
 import io.tenure.protocol.proto.KeyVersion;
 import io.tenure.protocol.proto.Outcome;
+import io.tenure.protocol.proto.Reservation;
+import io.tenure.protocol.proto.Reservation.Action;
 import io.tenure.protocol.proto.ScriptCall;
 import io.tenure.protocol.proto.ScriptPart;
 import io.tenure.protocol.proto.ScriptReply;
@@ -98,6 +100,47 @@ final class ScriptRunnerTest {
         answer(next(), judged(true));
         assertThat(valueOf(reply)).isEqualTo(Reply.of(11));
         assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void afterAConflictAScriptReservesAllKeysThatItReadsUntilItsCommit() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k other");
+        assertThat(List.of(serveRead(), serveRead())).noneMatch(TransactionRequest::hasReservation);
+        answer(next(), judged(false));
+        List<Reservation> reservations = Stream.of(serveRead(), serveRead(), next().transaction)
+                .map(TransactionRequest::getReservation)
+                .toList();
+        assertThat(reservations).map(Reservation::getAction).containsExactly(Action.BEGIN, Action.EXTEND, Action.END);
+        assertThat(reservations)
+                .map(Reservation::getId)
+                .containsOnly(reservations.get(0).getId());
+        assertThat(reply).isNotDone();
+    }
+
+    @Test
+    void aKilledScriptDoesNotRunAgainAfterAConflict() throws Exception {
+        CompletableFuture<ScriptReply> reply = submit(Identity.ROOT, "+k other kill");
+        serveRead();
+        serveRead();
+        answer(next(), judged(false));
+        serveRead();
+        expectRelease();
+        assertThat(valueOf(reply).toString()).contains("SCRIPT KILL");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aKilledBatchHasNoEffectAndDoesNotRunAgain() throws Exception {
+        predicts = true;
+        List<CompletableFuture<ScriptReply>> replies = Stream.of("k", "kill", "+k")
+                .map(script -> submit(Identity.ROOT, script))
+                .toList();
+        serveRead();
+        serveRead();
+        assertThat(valueOf(replies.get(1)).toString()).contains("SCRIPT KILL");
+        assertThat(valueOf(replies.get(2)).toString()).contains("SCRIPT KILL");
+        assertThat(runs).hasValue(1);
+        assertThat(sent).isEmpty();
     }
 
     @Test
@@ -193,6 +236,15 @@ final class ScriptRunnerTest {
     }
 
     @Test
+    void aHandOverThatIsRefusedAfterTheDeadlineIsReportedAsATimeout() throws Exception {
+        CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX);
+        Sent handOver = next();
+        nowNanos.set(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS));
+        answer(handOver, new Result.Failed(Result.Failure.INVALID, 0, 1, "does not run scripts", null));
+        assertThat(reply.get(20, TimeUnit.SECONDS)).isEqualTo(Submission.WAITED_TOO_LONG);
+    }
+
+    @Test
     void aFollowerCommitsUnderItsOwnRequestIdUnlessItsScriptIsStarving() throws Exception {
         for (int script = 0; script < 2; script++) {
             CompletableFuture<ScriptReply> reply = conflictAtFollower(ScriptRunner.CONFLICTS_MAX - 1);
@@ -255,6 +307,7 @@ final class ScriptRunnerTest {
         serveRead();
         assertThat(outcomeOf(reply)).isEqualTo(Outcome.BUSY);
         mayFinish.release();
+        expectRelease();
         CompletableFuture<ScriptReply> reader = submit(Identity.ROOT, "k");
         serveRead();
         assertThat(outcomeOf(reader)).isEqualTo(Outcome.DONE);
@@ -316,7 +369,13 @@ final class ScriptRunnerTest {
         return Objects.requireNonNull(sent.poll(20, TimeUnit.SECONDS), "nothing was sent");
     }
 
-    private void serveRead() throws InterruptedException {
+    private void expectRelease() throws InterruptedException {
+        TransactionRequest release = next().transaction;
+        assertThat(release.getStepsList()).isEmpty();
+        assertThat(release.getReservation().getAction()).isEqualTo(Action.END);
+    }
+
+    private TransactionRequest serveRead() throws InterruptedException {
         Sent read = next();
         assertThat(read.transaction.getStepsList()).map(KeyStep::getKind).containsExactly(StepKind.GET);
         answer(
@@ -330,6 +389,7 @@ final class ScriptRunnerTest {
                                 .setTimeMillis(1000)
                                 .addSteps(StepReply.newBuilder().setPrevious(STORED))
                                 .build()));
+        return read.transaction;
     }
 
     private static Result judged(boolean holds) {
@@ -371,18 +431,26 @@ final class ScriptRunnerTest {
 
     private final class Engine implements ScriptEngine {
         @Override
-        public ByteString run(String owner, ScriptCall script, Host host) {
+        public ByteString run(String owner, ScriptCall script, Host host) throws ScriptAbortedException {
             runs.incrementAndGet();
             mayFinish.acquireUninterruptibly();
             mayFinish.release();
             Reply last = null;
             for (String word : script.getText().toStringUtf8().split(" ", -1)) {
+                abortIfKill(word);
                 last = host.call(new Request(new byte[][] {word.getBytes(StandardCharsets.UTF_8)}));
             }
             return ByteString.copyFrom(ByteBuffer.allocate(9)
                     .put(ScriptValues.INTEGER)
                     .putLong(((Reply.Whole) last).number())
                     .array());
+        }
+
+        /** The word "kill" stands for the arrival of SCRIPT KILL. */
+        private static void abortIfKill(String word) throws ScriptAbortedException {
+            if (word.equals("kill")) {
+                throw new ScriptAbortedException(ScriptAbortedException.KILLED);
+            }
         }
 
         /** The prediction is always one increment. */
@@ -392,7 +460,8 @@ final class ScriptRunnerTest {
         }
 
         @Override
-        public List<ByteString> runBatch(String owner, List<Predicted> batch) {
+        public List<ByteString> runBatch(String owner, List<Predicted> batch) throws ScriptAbortedException {
+            abortIfKill(batch.get(0).script().getText().toStringUtf8());
             boolean isRight = batch.stream()
                     .allMatch(each -> each.script().getText().toStringUtf8().equals("+k"));
             return isRight ? batch.stream().map(each -> each.replies().get(0)).toList() : List.of();

@@ -1,0 +1,210 @@
+package io.tenure.gateway;
+
+import com.google.protobuf.ByteString;
+import io.tenure.protocol.Limits;
+import io.tenure.protocol.Transactions;
+import io.tenure.protocol.proto.ClientRequest;
+import io.tenure.protocol.proto.KeyStep;
+import io.tenure.protocol.proto.Reservation;
+import io.tenure.protocol.proto.StepKind;
+import io.tenure.protocol.proto.TransactionRequest;
+import io.tenure.stage.Clock;
+import io.tenure.stage.Stage;
+import io.tenure.storage.entry.KeyHash;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+
+/**
+ * Puts writes into the {@link ClientRing}, and delays those whose keys a script has reserved. Without that, a script could never commit on
+ * a key that other clients write all the time. A reservation may end at any moment, because the commit still validates the script's reads.
+ *
+ * <p>Scripts and writes take turns. While a request waits, no reservation begins. When the last one has ended, the delayed writes run, and
+ * then the next reservations begin. So no write waits longer than {@link #NANOS_MAX}. Confined to the network thread.
+ */
+final class KeyReservations {
+    /** Shorter than the time after which a forwarding node retries a write. */
+    static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final int RESERVATIONS_MAX = 64;
+
+    /** This also bounds the time that it takes to pass all waiting requests on at once. */
+    private static final long WAITING_BYTES_MAX = 4 << 20;
+
+    /** The memory that a waiting request uses for itself and for each key, apart from its bytes. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private record Active(long session, long endNanos, List<Long> keyHashes) {}
+
+    /** {@code offer} returns false if there is no capacity for the request. */
+    private record Waiting(long ticket, BooleanSupplier offer) {}
+
+    private final ClientQueues queues;
+    private final ClientRing ring;
+    private final Clock clock;
+    private final GatewayLimits limits;
+    private final LongConsumer refuseAsBusy;
+
+    /** By ID, oldest first. */
+    private final Map<Long, Active> active = new LinkedHashMap<>();
+
+    private final Set<Long> reservedKeyHashes = new HashSet<>();
+    private final List<Waiting> waitingWrites = new ArrayList<>();
+    private final List<Waiting> waitingScripts = new ArrayList<>();
+
+    /** The lowest request number that waits, by session. */
+    private final Map<Long, Long> firstWaitingNumbers = new HashMap<>();
+
+    private long waitingBytes;
+
+    /** {@code refuseAsBusy} gets the ticket of a request that has waited, and then finds the ring full. */
+    KeyReservations(ClientQueues queues, Clock clock, GatewayLimits limits, LongConsumer refuseAsBusy) {
+        this.queues = queues;
+        this.ring = queues.requests();
+        this.clock = clock;
+        this.limits = limits;
+        this.refuseAsBusy = refuseAsBusy;
+    }
+
+    /** Returns false if there is no capacity for the write. */
+    boolean offerWrite(long ticket, Write write, long usersVersion) {
+        endAllIfWindowIsFull(write.session(), write.number());
+        if (active.isEmpty()
+                || !reservedKeyHashes.contains(
+                        KeyHash.of(write.key(), 0, write.key().capacity()))) {
+            return ring.offerWrite(ticket, write, usersVersion);
+        }
+        Write copy = write.copy();
+        long bytes =
+                (long) OVERHEAD_BYTES + write.key().capacity() + write.value().capacity();
+        return admit(write.session(), write.number(), bytes)
+                && waitingWrites.add(new Waiting(ticket, () -> ring.offerWrite(ticket, copy, usersVersion)));
+    }
+
+    /** Returns false if there is no capacity for the transaction. */
+    boolean offerTransaction(long ticket, ClientRequest request, long usersVersion) {
+        TransactionRequest transaction = request.getTransaction();
+        endAllIfWindowIsFull(transaction.getSession(), transaction.getNumber());
+        if (transaction.getForScript() && transaction.hasReservation()) {
+            if (active.containsKey(transaction.getReservation().getId())) {
+                return proceed(ticket, request, usersVersion);
+            }
+            if (transaction.getReservation().getAction() == Reservation.Action.BEGIN) {
+                return begin(ticket, request, usersVersion);
+            }
+        }
+        if (active.isEmpty() || transaction.getStepsList().stream().noneMatch(this::writesReservedKey)) {
+            return ring.offerTransaction(ticket, request, usersVersion);
+        }
+        return admit(transaction)
+                && waitingWrites.add(new Waiting(ticket, () -> ring.offerTransaction(ticket, request, usersVersion)));
+    }
+
+    private boolean begin(long ticket, ClientRequest request, long usersVersion) {
+        TransactionRequest read = request.getTransaction();
+        if (waitingBytes > 0
+                || active.size() == RESERVATIONS_MAX
+                || read.getStepsList().stream().anyMatch(step -> isReserved(step.getKey()))) {
+            return admit(read)
+                    && waitingScripts.add(new Waiting(ticket, () -> offerTransaction(ticket, request, usersVersion)));
+        }
+        active.put(
+                read.getReservation().getId(),
+                new Active(read.getSession(), clock.nanoTime() + NANOS_MAX, new ArrayList<>()));
+        return proceed(ticket, request, usersVersion);
+    }
+
+    /** The requests of an active reservation never wait, so two scripts cannot wait for each other. */
+    private boolean proceed(long ticket, ClientRequest request, long usersVersion) {
+        if (!ring.offerTransaction(ticket, request, usersVersion)) {
+            return false;
+        }
+        Reservation reservation = request.getTransaction().getReservation();
+        if (reservation.getAction() == Reservation.Action.END) {
+            end(reservation.getId());
+            return true;
+        }
+        List<Long> keyHashes = active.get(reservation.getId()).keyHashes();
+        for (KeyStep step : request.getTransaction().getStepsList()) {
+            long hash = KeyHash.of(step.getKey().toByteArray());
+            if (keyHashes.size() < Limits.KEYS_A_REQUEST_MAX && reservedKeyHashes.add(hash)) {
+                keyHashes.add(hash);
+            }
+        }
+        return true;
+    }
+
+    private boolean writesReservedKey(KeyStep step) {
+        return step.getKind() != StepKind.GET
+                && (isReserved(step.getKey()) || (Transactions.hasSource(step) && isReserved(step.getSource())));
+    }
+
+    private boolean isReserved(ByteString key) {
+        return reservedKeyHashes.contains(KeyHash.of(key.toByteArray()));
+    }
+
+    private boolean admit(TransactionRequest transaction) {
+        long bytes = transaction.getSerializedSize() + (long) OVERHEAD_BYTES * Transactions.keyCount(transaction);
+        return admit(transaction.getSession(), transaction.getNumber(), bytes);
+    }
+
+    /** Counts a request that is about to wait, or returns false. Half of the tickets stay free for commits and for other keys. */
+    private boolean admit(long session, long number, long bytes) {
+        if (waitingBytes >= WAITING_BYTES_MAX
+                || waitingWrites.size() + waitingScripts.size() >= limits.ticketsMax() / 2) {
+            return false;
+        }
+        waitingBytes += OVERHEAD_BYTES + bytes;
+        firstWaitingNumbers.merge(session, number, Math::min);
+        return true;
+    }
+
+    /** A node's scripts and writes share one session. Once a waiting write blocks its window, the node cannot send the commit. */
+    private void endAllIfWindowIsFull(long session, long number) {
+        if (waitingBytes > 0
+                && number - firstWaitingNumbers.getOrDefault(session, number) >= limits.sessionWindow() - 1
+                && active.values().stream().anyMatch(each -> each.session() == session)) {
+            List.copyOf(active.keySet()).forEach(this::end);
+        }
+    }
+
+    /** Ends the reservations whose time is up, or all of them if this node does not lead. */
+    void expire(boolean leads) {
+        while (!active.isEmpty() && (!leads || clock.nanoTime() - wakeAtNanos() >= 0)) {
+            end(active.keySet().iterator().next());
+        }
+    }
+
+    /** When {@link #expire} is due. */
+    long wakeAtNanos() {
+        return active.isEmpty()
+                ? Stage.NEVER
+                : active.values().iterator().next().endNanos();
+    }
+
+    private void end(long id) {
+        active.remove(id).keyHashes().forEach(reservedKeyHashes::remove);
+        if (!active.isEmpty() || waitingBytes == 0) {
+            return;
+        }
+        List<Waiting> released = new ArrayList<>(waitingWrites);
+        released.addAll(waitingScripts);
+        waitingWrites.clear();
+        waitingScripts.clear();
+        firstWaitingNumbers.clear();
+        waitingBytes = 0;
+        for (Waiting each : released) {
+            if (!each.offer().getAsBoolean()) {
+                refuseAsBusy.accept(each.ticket());
+            }
+        }
+        queues.core().wake();
+    }
+}
