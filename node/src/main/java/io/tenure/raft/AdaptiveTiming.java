@@ -1,22 +1,19 @@
 package io.tenure.raft;
 
 /**
- * The timing that a node goes by (docs/internals/lease.md, 11): the one it was told, or with adaptive timing one that fits the round
- * trips.
+ * A node's current {@link Timing}: the configured one or, with adaptive timing, one fitted to the round-trip time (docs/internals/lease.md,
+ * 11). Safety does not depend on it, because each message states the lease length that it requests.
  *
- * <p>Only a leader measures, and it changes its mind slowly: at once and by half when the round trip is longer than planned
- * for, and by a tenth when it is a tenth shorter; twice a second at most. So a pause of one node passes before it matters much,
- * and a value near the bound doesn't swing. A follower goes by the lease that its leader asks for: its patience is longer
- * than that, and no two nodes that measure different round trips depose each other. A new leader goes on from there.
- *
- * <p>Nothing about safety rests on it: a lease lasts for what the message asked that earned it, and each voter promises what
- * it was asked.
+ * <p>Only the leader measures. At most twice a second, it raises the planned round trip by up to half, or lowers it by a tenth if the
+ * measured one is a tenth shorter. So a short pause has little effect, and the timing does not oscillate. Followers derive their election
+ * timeout from the leader's lease length, so nodes with different round trips do not depose each other. A new leader starts with the timing
+ * that it had as a follower.
  */
 final class AdaptiveTiming {
     private static final long INTERVAL_NANOS = 500 * Timing.NANOS_PER_MILLI;
-    /** Below it, steps would be too small to tell. */
+    /** Smaller changes of the round-trip time are ignored. */
     private static final long STEP_NANOS_MIN = 2 * Timing.NANOS_PER_MILLI;
-    /** Makes for leases of 350 ms, as profile lan has them: a pause of a JVM or of a disk would end shorter ones. */
+    /** Yields a 350 ms lease, as in the lan profile. A JVM pause or a disk stall would end a shorter lease. */
     private static final long PLANNED_NANOS_MIN = 87_500_000;
 
     private final boolean adaptive;
@@ -31,12 +28,11 @@ final class AdaptiveTiming {
         this.timing = told;
     }
 
-    /** What is in force now. */
     Timing get() {
         return timing;
     }
 
-    /** The leader asks for a lease of that length. */
+    /** Adopts the timing that matches the lease length which the leader requests. */
     void follow(long leaseMillis) {
         if (adaptive && leaseMillis > 0 && leaseMillis != timing.leaseMillis()) {
             timing = Timing.fitting(Timing.roundTripNanosOf(leaseMillis));
@@ -44,8 +40,8 @@ final class AdaptiveTiming {
     }
 
     /**
-     * Votes or promises did not come in time: those who are left may be farther away than those who were measured. Nobody would
-     * measure them without a leader, so each time there is longer to become and to stay one.
+     * Lengthens the timing after votes or lease promises came too late. The surviving nodes may be farther away than the measured ones, and
+     * only a leader measures, so each attempt gets more time.
      */
     void lengthen() {
         if (adaptive && timing.leaseMillis() < told.leaseMillis()) {
@@ -57,8 +53,8 @@ final class AdaptiveTiming {
     }
 
     /**
-     * This node leads, and the votes for it have taken that long: a lease for shorter round trips would not last until the first of
-     * them is measured. What it asks for is what the others plan for, so they must not lose what they have learned.
+     * Lengthens the timing if the votes took longer than the planned round trip. Otherwise the lease would expire before the first
+     * measurement, and followers, which copy the leader's timing, would return to one that is too short.
      */
     void onElected(long votesNanos) {
         if (adaptive && votesNanos > Timing.roundTripNanosOf(timing.leaseMillis())) {
@@ -66,7 +62,7 @@ final class AdaptiveTiming {
         }
     }
 
-    /** This node leads, and its round trips are what they are now. */
+    /** Moves the leader's timing one step toward the measured round trips. */
     void fit(long now, RoundTrips roundTrips) {
         if (!adaptive || (fitted && now - fittedNanos < INTERVAL_NANOS)) {
             return;

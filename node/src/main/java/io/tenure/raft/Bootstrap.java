@@ -23,17 +23,16 @@ final class Bootstrap {
         awaited.remove(parameters.nodeId());
     }
 
-    /** The node holds nothing. */
+    /** Records that the node has an empty log. */
     void onEmpty(int node) {
         awaited.remove(node);
     }
 
-    /** Members that must be heard before this node may stand; empty once it may. */
+    /** Returns the members that must still show an empty log before this node may campaign. */
     List<Integer> awaited() {
         return log.last().equals(EntryId.NONE) ? new ArrayList<>(awaited) : List.of();
     }
 
-    /** Whether this node may stand for election. */
     boolean mayStand() {
         return awaited.isEmpty() || !log.last().equals(EntryId.NONE);
     }

@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Asks for votes: first in a pre-vote, which changes nobody's term or vote (thesis, 9.6), then in earnest in a new term. While
- * votes come in it collects what old leases the voters know of (docs/internals/lease.md, 4); elections never wait for a lease.
+ * The candidate role. It runs a pre-vote, which changes no term or vote (thesis, 9.6), and then an election in a new term. It collects the
+ * earlier leaders' leases that voters report (docs/internals/lease.md, 4), but the election never waits for them.
  */
 final class Candidate implements RoleState {
     private final NodeState node;
@@ -27,7 +27,7 @@ final class Candidate implements RoleState {
         this.wait = new OldLeaseWait(node.self(), possibleHolders, node.parameters.clockDrift(), node.releases);
     }
 
-    /** Asks whether an election would have a chance. */
+    /** Starts a pre-vote. */
     static Candidate inPreVote(NodeState node) {
         Candidate candidate = new Candidate(node, true);
         candidate.votes.add(node.self());
@@ -36,9 +36,9 @@ final class Candidate implements RoleState {
     }
 
     /**
-     * Stands for election in a new term; the requests leave once term and own vote are durable.
+     * Starts an election in a new term. The requests are sent once the term and this node's vote are durable.
      *
-     * @param release of the leader that asked this node to stand; null if none did
+     * @param release from the leader that is transferring leadership to this node, or null
      */
     static Candidate inElection(NodeState node, Release release) {
         node.enterTerm(node.term() + 1);
@@ -68,19 +68,19 @@ final class Candidate implements RoleState {
         return node.now - deadlineNanos >= 0;
     }
 
-    /** Whether too few have said in time if they vote for this node. */
+    /** Whether fewer than a quorum have replied to the vote requests. */
     boolean isUnanswered() {
         return !preVote && !node.configuration().isQuorum(voter -> votes.contains(voter) || denials.contains(voter));
     }
 
-    /** This node has won. Returns what the new leader must wait for. */
+    /** Ends a successful election, and returns the old leases that the new leader must wait for. */
     OldLeaseWait win() {
         node.quickElection.end();
         node.adaptiveTiming.onElected(node.now - sinceNanos);
         return wait;
     }
 
-    /** Counts a pre-vote; whether a majority would vote. */
+    /** Counts a pre-vote, and returns whether a majority would vote for this node. */
     boolean onPreVoteReply(int from, Message.RequestVoteReply reply) {
         if (preVote && reply.granted() && reply.requestTerm() == node.term() + 1) {
             votes.add(from);
@@ -88,14 +88,14 @@ final class Candidate implements RoleState {
         return preVote && hasMajority();
     }
 
-    /** Counts a vote of this term; whether a majority has voted. The answer itself proves its sender's lease stopped. */
+    /** Counts a vote, and returns whether the election is won. Any reply in this term proves that its sender's lease has ended. */
     boolean onVoteReply(int from, Message.RequestVoteReply reply) {
         if (preVote) {
-            return false; // of an election that this node has given up
+            return false; // The reply belongs to an abandoned election.
         }
         wait.heardFrom(from);
         if (reply.time().term() == node.log.last().term()) {
-            // Who was away while nothing was written has the whole log, but not the time.
+            // A node that was down while nothing was written has the whole log, but an outdated cluster time.
             node.time.catchUp(reply.time().term(), reply.time().millis());
         }
         if (reply.granted()) {
@@ -107,7 +107,7 @@ final class Candidate implements RoleState {
         return hasMajority();
     }
 
-    /** A leader that is gone has no vote to give: then it may be clear that there is nothing to wait for. */
+    /** Retries early if the election can no longer be won with one voter absent, because a crashed leader will not vote. */
     private void onDenied(int from) {
         denials.add(from);
         Configuration configuration = node.configuration();
@@ -122,7 +122,7 @@ final class Candidate implements RoleState {
         }
     }
 
-    /** Counts the own vote once it is durable; whether a majority has voted. */
+    /** Counts this node's own vote once it is durable, and returns whether the election is won. */
     boolean onPersisted() {
         if (!preVote && node.durability.isHardStateDurable()) {
             votes.add(node.self());
@@ -130,7 +130,6 @@ final class Candidate implements RoleState {
         return !preVote && hasMajority();
     }
 
-    /** Whether a majority has voted; right at the beginning, whether this node alone is one. */
     boolean hasMajority() {
         return node.configuration().isQuorum(votes::contains);
     }

@@ -3,17 +3,17 @@ package io.tenure.raft;
 import io.tenure.raft.lease.Lease;
 
 /**
- * The time that deadlines of keys are told in (docs/internals/lease.md, 14): milliseconds that leaders have counted under their leases. One rule
- * holds at every step: for each deadline in this node's log, its time has gained no more since that was set than has really passed.
- * Less is always safe; more is taken only from a leader whose log holds all of this one.
+ * The clock for key expiry (docs/internals/lease.md, 14): the milliseconds that leaders have counted while they held a lease. Invariant:
+ * since any TTL in this node's log was set, this clock has advanced no more than real time. So a lower value is always safe, and a higher
+ * one is accepted only from a leader whose log contains this node's whole log.
  */
 final class ClusterTime {
     private TimeReading reading;
-    /** Keeps the same rule for the log on disk, which may hold entries that this one has lost. */
+    /** Keeps the same invariant for the log on disk, which may still contain entries that were truncated in memory. */
     private TimeReading durable;
 
     private boolean isNeeded;
-    /** What is between these two is yet to be counted, as it passes. */
+    /** Time has been counted up to here, and may be counted up to {@link #leaseEndNanos}. */
     private long countedNanos;
 
     private long leaseEndNanos;
@@ -31,7 +31,7 @@ final class ClusterTime {
         return durable;
     }
 
-    /** Without any deadline it stands still, and nothing has to be noted. */
+    /** The clock pauses while no key has a TTL, so that it need not be persisted. */
     void setNeeded(boolean needed) {
         isNeeded = needed;
     }
@@ -40,7 +40,7 @@ final class ClusterTime {
         return isNeeded;
     }
 
-    /** From {@code now} on it runs until that lease ends; with null it stands. */
+    /** Runs the clock from {@code now} until the lease ends, or pauses it if the lease is null. */
     void runUnder(Lease lease, long now) {
         if (lease == null) {
             countedNanos = 0;
@@ -61,7 +61,7 @@ final class ClusterTime {
         }
     }
 
-    /** Before anything of that leader gets into the log: its deadlines rest on its own count, which may be lower. */
+    /** Caps the time at a new leader's. Call it before appending that leader's entries, whose expiry times are based on its clock. */
     void onLeaderHeard(long term, long millis) {
         if (reading.term() != term) {
             reading = reading.atMost(millis);
@@ -69,14 +69,14 @@ final class ClusterTime {
         }
     }
 
-    /** The leader of that term, whose log holds all of this one, has counted so far. */
+    /** Advances to the time of that term's leader, whose log must contain this node's whole log. */
     void catchUp(long term, long millis) {
         if (millis >= reading.millis()) {
             reading = TimeReading.of(term, millis);
         }
     }
 
-    /** The log on disk ends with an entry of that term. */
+    /** Updates the durable reading, given the term of the last entry on disk. */
     void onDurable(long term) {
         if (reading.term() == term) {
             durable = reading;

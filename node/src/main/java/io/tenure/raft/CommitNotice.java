@@ -3,32 +3,31 @@ package io.tenure.raft;
 import java.util.function.Consumer;
 
 /**
- * Has followers learn of a commit soon, whether or not there are entries to carry the news: what they don't know to be committed
- * is in limbo if their leader goes (docs/internals/lease.md, 5.2). Under load entries always come first.
+ * Sends followers a new commit index promptly if no entries carry it, as they do under load. After a failover, reads wait for the keys of
+ * entries that the new leader does not know to be committed (docs/internals/lease.md, 5.2).
  */
 final class CommitNotice {
-    /** How long a commit waits for entries before a message of its own tells of it. */
+    /** How long a new commit index waits for entries to carry it, before it is sent in an empty AppendEntry. */
     private static final long PATIENCE_NANOS = 2 * Timing.NANOS_PER_MILLI;
 
     private static final long NEVER = Long.MAX_VALUE;
 
     private long index;
-    /** When followers must have been told of {@link #index}; never, if they have been. */
+    /** When to send {@link #index}, or {@link #NEVER} if it has been sent. */
     private long dueNanos = NEVER;
 
     CommitNotice(long commitIndex) {
         this.index = commitIndex;
     }
 
-    /** When it wants a turn. */
     long dueNanos() {
         return dueNanos;
     }
 
     /**
-     * Tells followers that lack the news what is due, and notes what is new.
+     * Sends the commit index if that is due, and schedules the next notice.
      *
-     * @param tellable the commit index as followers may know it; it goes up without a turn of its own, so it is looked at again
+     * @param tellable the highest commit index that followers may be sent; it is polled, because its rise does not wake the core
      */
     void turn(long now, long commitIndex, long tellable, Progress[] followers, Consumer<Progress> tell) {
         if (dueNanos != NEVER && now - dueNanos >= 0 && tellable < index) {

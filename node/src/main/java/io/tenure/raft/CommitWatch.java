@@ -1,12 +1,12 @@
 package io.tenure.raft;
 
 /**
- * Sees that a leader commits nothing though it is heard: what it sends with entries never arrives, as on a link that drops large frames,
- * while heartbeats keep its lease (docs/internals/lease.md, 9). Another node may do better. What counts is news, not the age of the oldest write,
- * which is large at a busy leader, too.
+ * Detects a leader that keeps its lease but commits nothing, as on a link that passes heartbeats and drops large frames
+ * (docs/internals/lease.md, 9). Another node may do better. It measures the time since the last progress, because the oldest write can be
+ * old on a healthy, busy leader too.
  */
 final class CommitWatch {
-    /** So many of the longest election timeouts without any news end a leadership, and keep its leader from standing again. */
+    /** A leader steps down after this many maximum election timeouts without progress, and does not campaign for as long. */
     static final int TIMEOUTS = 4;
 
     private final NodeState node;
@@ -14,7 +14,7 @@ final class CommitWatch {
     private long reached;
     private long snapshotBytes;
     private long newsNanos;
-    /** Whether anything waits to be committed that could be. */
+    /** Whether entries are waiting for a majority with no known reason for the delay. */
     private boolean isWaiting;
 
     CommitWatch(NodeState node, Followers followers) {
@@ -24,16 +24,16 @@ final class CommitWatch {
     }
 
     /**
-     * Looks once a turn.
+     * Checks for progress, once per turn.
      *
-     * @param majorityIndex up to here a majority holds the log durably
-     * @param waiting whether commits wait for something else: an old lease, or room on disks
+     * @param majorityIndex the last index that is durable on a majority
+     * @param waiting whether commits are waiting for an earlier leader's lease to end
      */
     void look(long majorityIndex, boolean waiting) {
         long stored = 0;
         boolean loads = false;
         for (Progress follower : followers.voters()) {
-            // The bytes of all that are sent, so that a step of any of them is news.
+            // The bytes are summed, so that progress in any snapshot transfer counts.
             stored += follower.sending() == null ? 0 : follower.sending().storedBytes();
             loads |= follower.isLoading() || follower.isDiskFull();
         }
@@ -46,17 +46,16 @@ final class CommitWatch {
         snapshotBytes = stored;
     }
 
-    /** Whether to lead no more. */
     boolean isStuck() {
         return isWaiting && node.now - dueNanos() >= 0;
     }
 
-    /** When it is so, if there is no news before. */
+    /** Returns when the leader will count as stuck, unless there is progress. */
     long dueNanos() {
         return isWaiting ? newsNanos + restNanos(node) : Long.MAX_VALUE;
     }
 
-    /** How long a leader tries; and how long it then leaves it to others. */
+    /** Returns how long a leader tries without progress, and how long it then refrains from campaigning. */
     static long restNanos(NodeState node) {
         return TIMEOUTS * node.timing().electionTimeoutMaxNanos();
     }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * Until the first such entry, the list in the settings is the <em>founding</em> configuration. Immutable.
  */
 public final class Configuration {
-    /** Voters and learners together. */
+    /** The limit counts voters and learners together. */
     public static final int MEMBERS_MAX = 31;
 
     public static final int NODE_ID_MAX = 9999;
@@ -129,12 +129,12 @@ public final class Configuration {
         return next.idsOf(Member::isInOldHalf).equals(idsOf(Member::isInNewHalf)) && !(isJoint && next.isJoint);
     }
 
-    /** The entry that holds it; {@link EntryId#NONE} for a founding configuration. */
+    /** Returns the position of this configuration's log entry, or {@link EntryId#NONE} for a founding configuration. */
     public EntryId position() {
         return position;
     }
 
-    /** Whether no log entry holds it. */
+    /** Whether this is the initial configuration from the settings, which has no log entry. */
     public boolean isFounding() {
         return position.index() == 0;
     }
@@ -166,7 +166,7 @@ public final class Configuration {
         return idsOf(member -> true);
     }
 
-    /** The IDs of those that vote in either half, in ascending order. */
+    /** Returns the IDs of all voters, including the incoming and outgoing ones, in ascending order. */
     public List<Integer> voters() {
         return idsOf(Member::votes);
     }
@@ -191,7 +191,7 @@ public final class Configuration {
         return slotOf(id) >= 0;
     }
 
-    /** Whether the node votes in either half. */
+    /** Whether the node votes. In a joint configuration, either half counts. */
     public boolean isVoter(int id) {
         return has(id) && member(id).votes();
     }
@@ -220,7 +220,7 @@ public final class Configuration {
         return Arrays.binarySearch(ids, id);
     }
 
-    /** Counts by {@link #slotOf}. */
+    /** Returns the quorum, which identifies members by {@link #slotOf}. */
     public Quorum quorum() {
         return quorum;
     }

@@ -49,7 +49,7 @@ final class ConfigurationLog {
         return true;
     }
 
-    /** The voters and learners of these configurations. Of those in force, any may have been elected without this node's knowledge. */
+    /** Returns all voters and learners. Any member of a configuration in force may have been elected without this node's knowledge. */
     static SortedSet<Integer> everyone(List<Configuration> configurations) {
         SortedSet<Integer> ids = new TreeSet<>();
         configurations.forEach(each -> ids.addAll(each.ids()));
@@ -104,7 +104,7 @@ final class ConfigurationLog {
         return isRemoved;
     }
 
-    /** {@code keepsHints} is for a node that still waits for the members that they list. */
+    /** Returns the current view. A rejoining node sets {@code keepsHints} while it waits for replies from the members that hints list. */
     MemberView view(boolean keepsHints) {
         if (!hints.isEmpty()
                 && !keepsHints

@@ -1,10 +1,10 @@
 package io.tenure.raft;
 
-/** What a disk that is not full has left, against the room that it keeps for deletions and the snapshot that frees its log. */
+/** The free space of a disk that is not full, compared with the space reserved for deletions and a snapshot that compacts the log. */
 public enum DiskRoom {
     PLENTY,
-    /** Little more than that. */
+    /** Little more than the reserved space is free. */
     TIGHT,
-    /** No more than that. */
+    /** At most the reserved space is free. */
     SCARCE
 }

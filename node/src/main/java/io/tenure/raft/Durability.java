@@ -5,12 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is on its way to the disk and what has arrived there. Changes pile up in one {@link Persist} until the journal
- * takes it; messages that depend on the hard state wait here until it is durable. Completions carry a sequence number, so
- * an index that was truncated and written again is never taken for durable by mistake.
+ * Tracks which changes are durable. Changes accumulate in one {@link Persist} until the journal takes it, and messages wait here until the
+ * hard state is durable. Completions carry a sequence number, so an index that was truncated and rewritten is never mistaken for durable.
  */
 final class Durability {
-    /** Messages that wait for the hard state; more are lost, as they may be on any network. */
+    /** Limits the messages that wait for the hard state. Further ones are dropped, as any network may do. */
     private static final int HELD_MAX = 1024;
 
     /** A write taken by the journal; {@code lastIndex} shrinks when its entries are truncated. */
@@ -44,20 +43,19 @@ final class Durability {
     private long durableIndex;
     private long hardStateSeq;
 
-    /** Starts with a log that recovery has forced up to {@code durableIndex}. */
+    /** Starts with a log that recovery has synced up to {@code durableIndex}. */
     Durability(long durableIndex) {
         this.durableIndex = durableIndex;
         this.lastIndex = durableIndex;
     }
 
-    /** The entry at {@code lastIndex + 1} is to be written. */
     void append(long now, Entry entry) {
         open(now);
         pendingEntries.add(entry);
         lastIndex++;
     }
 
-    /** The entries from {@code index} on are to be cut away: they count as durable no more, and never will. */
+    /** Schedules a truncation from {@code index} on. Those entries no longer count as durable, even if a write in flight completes. */
     void truncateFrom(long now, long index) {
         open(now);
         long firstPending = lastIndex - pendingEntries.size() + 1;
@@ -77,10 +75,8 @@ final class Durability {
     }
 
     /**
-     * A snapshot is to take the place of the log: nothing that is written counts as durable any more beyond {@code kept}, the
-     * commit index; once this is done, the log is durable up to the snapshot's last entry.
-     *
-     * @return sequence number of the write
+     * Schedules replacing the log with a snapshot, and returns the write's sequence number. Until that write completes, no entry after
+     * {@code kept}, the commit index, counts as durable.
      */
     long install(long now, EntryId last, long kept) {
         open(now);
@@ -102,13 +98,13 @@ final class Durability {
         hardStateSeq = pendingSeq;
     }
 
-    /** Writes the unchanged hard state again, to see that the disk answers. */
+    /** Rewrites the unchanged hard state, to check that the disk responds. */
     void prove(long now, HardState hardState) {
         open(now);
         pendingHardState = hardState;
     }
 
-    /** Closes the write that has piled up, for the journal; null if there is none. */
+    /** Returns the accumulated changes as one write for the journal, or null if there are none. */
     Persist take() {
         if (!pending) {
             return null;
@@ -127,7 +123,7 @@ final class Durability {
         return persist;
     }
 
-    /** Everything up to {@code seq} is forced. Messages that waited for it go to {@code output}. */
+    /** Records that all writes up to {@code seq} are synced, and moves the messages that waited for them to {@code output}. */
     void persisted(long seq, Output output) {
         while (!outstanding.isEmpty() && outstanding.peek().seq <= seq) {
             durableIndex = Math.max(durableIndex, outstanding.poll().lastIndex);
@@ -138,7 +134,7 @@ final class Durability {
         }
     }
 
-    /** Sends, or holds back until the hard state is durable: no term or vote leaves before. */
+    /** Sends the message once the hard state is durable, so that no peer sees a term or vote that a crash could undo. */
     void send(int to, Message message, Output output) {
         Output.Send send = new Output.Send(to, message);
         if (isHardStateDurable()) {
@@ -148,17 +144,15 @@ final class Durability {
         }
     }
 
-    /** Whether the write {@code seq} is done. */
     boolean isDone(long seq) {
         return seq <= durableSeq;
     }
 
-    /** Whether term, vote and longest promise are on disk as they are in memory. */
     boolean isHardStateDurable() {
         return hardStateSeq <= durableSeq;
     }
 
-    /** Up to here the log is on disk as it is in memory. */
+    /** Returns the last index up to which the log on disk matches the log in memory. */
     long durableIndex() {
         return durableIndex;
     }
@@ -167,7 +161,7 @@ final class Durability {
         return !pending && outstanding.isEmpty();
     }
 
-    /** Since when the oldest write waits; {@code now} if none does. */
+    /** Returns when the oldest unfinished write began, or {@code now} if there is none. */
     long oldestSinceNanos(long now) {
         return !outstanding.isEmpty() ? outstanding.peek().sinceNanos : pending ? pendingSinceNanos : now;
     }

@@ -1,57 +1,58 @@
 package io.tenure.raft;
 
 /**
- * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without looking into it: it is
- * encoded once, on the leader, and the same bytes travel and are stored everywhere. Entries that came together share an
- * {@link EntryBatch}. Immutable: nobody writes to its arrays once an entry refers to them.
+ * One log entry. The core carries {@link #bytes}, the entry's line in {@code logs.txt}, without parsing it: it is encoded once, on the
+ * leader, and the same bytes travel and are stored everywhere. Entries that arrived together share an {@link EntryBatch}. Immutable: nobody
+ * writes to its arrays once an entry refers to them.
  */
 public final class Entry {
-    /** What an entry is for. */
     public enum Kind {
         /** Opens a leader's term; changes nothing. */
         NO_OP,
-        /** Any other: it changes keys, the format or the members, or spends the number of a client's request. */
+        /** Changes keys, the format or the members, or only records a client's request ID as used. */
         WRITE
     }
 
-    /** Session of an entry that no client asked for, or whose tag was lost. */
+    /** The session of an entry that no client requested, or whose request ID was lost. */
     public static final long NO_SESSION = 0;
 
-    /** Key hash of a NO-OP, and of no key. */
+    /** The key hash of a NO-OP. No real key has this hash. */
     public static final long NO_KEY = 0;
 
     /** Key hash of an entry that concerns several keys, or all. */
     public static final long MANY_KEYS = -1;
 
-    /** Keys that one entry changes. */
+    /** The most keys that one entry can change. */
     public static final int KEYS_MAX = 10_000;
 
     private static final int CHANGE_BYTES_MIN = "DEL k ".length();
 
     /**
-     * The changes of a line are counted if its length is between these. For a shorter or a longer line, assuming the most changes that fit
-     * adds little to its memory.
+     * An entry's changes are counted only if its length is between these bounds. For other lengths, assuming the most changes that fit
+     * overestimates its memory only slightly.
      */
     private static final int COUNTED_BYTES_MIN = 6000;
 
     private static final int COUNTED_BYTES_MAX = 2 << 20;
 
-    /** Applying an entry takes at most this multiple of {@link #memoryBytes()}: a line may be all key, and the store keeps a key three times. */
+    /**
+     * Applying an entry uses at most this multiple of {@link #memoryBytes()}: an entry may be all key, and the store keeps a key three
+     * times.
+     */
     public static final int APPLIED_TIMES_MAX = 3;
 
-    /** What a key takes in the store beyond what it takes in a line. */
+    /** The memory that a key uses in the store, beyond its bytes in the entry. */
     private static final long CHANGE_OVERHEAD_BYTES = 40;
 
-    /** What an entry takes of memory beside its line: itself, its places in lists and tables, the tags it came with. */
+    /** The memory that an entry uses besides its text: this object, references to it, and its request ID. */
     static final long OVERHEAD_BYTES = 128;
 
     private final EntryBatch batch;
     private final int place;
 
-    /** 0 until they are counted. Threads that race compute the same number. */
+    /** 0 until the changes are counted. Racing threads compute the same value. */
     private int countedChanges;
 
-    /** Makes the entry at {@code place} of {@code batch}. */
     public Entry(EntryBatch batch, int place) {
         this.batch = batch;
         this.place = place;
@@ -61,7 +62,7 @@ public final class Entry {
         return keyHash() == NO_KEY && session() == NO_SESSION ? Kind.NO_OP : Kind.WRITE;
     }
 
-    /** Whether it is the NO-OP that a leader begins with. Every other entry has a tag, or has lost it. */
+    /** Whether this is a leader's first NO-OP. The term is compared because a later NO-OP may have lost its request ID. */
     public boolean opensTerm(long termBefore) {
         return kind() == Kind.NO_OP && term() != termBefore;
     }
@@ -70,7 +71,7 @@ public final class Entry {
         return batch.term();
     }
 
-    /** 64-bit hash of the key of a {@link Kind#WRITE}; the core compares hashes only, for limbo. */
+    /** Returns the 64-bit hash of the written key. The core needs only hashes, to build a {@code Lease.Limbo}. */
     public long keyHash() {
         return batch.keyHash(place);
     }
@@ -90,7 +91,7 @@ public final class Entry {
         return kind() == Kind.NO_OP || (keyHash() == MANY_KEYS && batch.isAdministrative(place));
     }
 
-    /** As its tag has it: of a transaction, with two bits that the core does not look at. */
+    /** Returns the client's session as it is stored. For a transaction it includes two flag bits, which the core ignores. */
     public long session() {
         return batch.session(place);
     }
@@ -113,7 +114,7 @@ public final class Entry {
         return batch.lineLength(place);
     }
 
-    /** What it takes of memory, about; limits on memory count this, as many entries are shorter than what is kept of them. */
+    /** Estimates the entry's memory. Memory limits use this instead of the length, because the overhead often exceeds the text. */
     public long memoryBytes() {
         return OVERHEAD_BYTES + length() + (keyHash() == MANY_KEYS ? changesMax() * CHANGE_OVERHEAD_BYTES : 0);
     }

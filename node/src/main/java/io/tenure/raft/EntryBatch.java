@@ -1,14 +1,13 @@
 package io.tenure.raft;
 
 /**
- * What entries of one term that came together share, so that an entry takes little memory besides what was received. An entry
- * has a place in it, which means something to the batch only. Immutable.
+ * Storage shared by entries of one term that arrived together, so that an entry uses little memory beyond the received bytes. An entry is
+ * identified by a slot that only the batch interprets. See {@link Entry} for the accessors. Immutable.
  */
 public interface EntryBatch {
-    /** Term of all its entries. */
     long term();
 
-    /** Holds the lines, one after the other. */
+    /** Returns the entries' lines, concatenated. */
     byte[] text();
 
     /** Where a line begins in {@link #text}. */
@@ -17,16 +16,12 @@ public interface EntryBatch {
     /** Length of a line, line feed included. */
     int lineLength(int place);
 
-    /** {@link Entry#keyHash}. */
     long keyHash(int place);
 
-    /** {@link Entry#session}. */
     long session(int place);
 
-    /** {@link Entry#number}. */
     long number(int place);
 
-    /** See {@link Entry#keyHashes}. */
     long[] keyHashes(int place);
 
     /** How many keys an entry of {@link Entry#MANY_KEYS} changes. It reads the whole line, but does not check it. */

@@ -1,13 +1,13 @@
 package io.tenure.raft;
 
 /**
- * Something that {@code dump.txt} tells, or that only the log of the node should.
+ * An event to record in {@code dump.txt} or in the server log.
  *
- * @param node the other node it concerns, or this one
- * @param term the term it concerns, where the statement names one
+ * @param node the peer concerned, or this node
+ * @param term the term concerned, if the message names one
  */
 public record Event(Kind kind, int node, long term) {
-    /** First the statements; then, from {@link #FOLLOWER_WENT_BACK} on, what is none of them. */
+    /** The kinds before {@link #FOLLOWER_WENT_BACK} go to {@code dump.txt}, and the others only to the server log. */
     public enum Kind {
         HEARTBEAT,
         LEASE_RENEWAL_FAILED,
@@ -23,14 +23,14 @@ public record Event(Kind kind, int node, long term) {
         FOLLOWER_WENT_BACK,
         /** This node has caught up, and votes again from the next term on. */
         REJOINED,
-        /** This leader commits nothing though writes wait, and leaves it to others. */
+        /** The leader steps down because it cannot commit the pending writes. */
         COMMITS_NOTHING,
-        /** This node holds nothing and knows of no leader, or it rejoins, and not all members have been heard of ({@link Raft#awaitedMembers}). */
+        /** This empty or rejoining node cannot campaign until more members respond. See {@link Raft#awaitedMembers}. */
         AWAITS_MEMBERS,
         /** The holder of a read lease has delayed a commit for too long, and gets no grants for a while. */
         HOLDER_SUSPENDED;
 
-        /** Whether {@code dump.txt} has words for it. */
+        /** Whether the event is written to {@code dump.txt}. */
         public boolean isStatement() {
             return compareTo(FOLLOWER_WENT_BACK) < 0;
         }

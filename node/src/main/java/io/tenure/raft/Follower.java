@@ -3,18 +3,18 @@ package io.tenure.raft;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** Follows whoever leads its term: takes entries, promises leases, and waits for an election timeout (paper, 5.2). */
+/** The follower role. It appends the leader's entries, makes lease promises, and runs the election timer (paper, 5.2). */
 final class Follower implements RoleState {
     private final NodeState node;
-    /** Pieces of the leader's snapshot that wait for the disk. */
+    /** Snapshot chunks that are waiting to be written. */
     private final ArrayDeque<SnapshotChunk> chunks = new ArrayDeque<>();
 
     private long electionDeadlineNanos;
-    /** Up to here this log is known to equal the leader's: through checked prefixes, never by assumption. */
+    /** The last index up to which a consistency check has proved that this log matches the leader's. */
     private long verifiedIndex;
 
     private long acknowledgedIndex;
-    /** What the leader has committed, as it said when asked; this log may not reach so far yet. */
+    /** The leader's commit index from a ReadIndex reply. It may be beyond the end of this log. */
     private long confirmedCommit;
 
     Follower(NodeState node) {
@@ -36,22 +36,22 @@ final class Follower implements RoleState {
         return node.now - electionDeadlineNanos >= 0;
     }
 
-    /** Draws a new timeout: on a leader's message, and on granting a vote, as whoever got it needs time to win. */
+    /** Called on a leader's message, and on granting a vote, because the candidate needs time to win. */
     void resetElectionTimer() {
         electionDeadlineNanos = node.now + node.drawElectionTimeoutNanos();
     }
 
-    /** Leaves standing to others for so long; sooner only if it is known that there is no leader. */
+    /** Postpones this node's next election by {@code nanos}, unless it learns that the leader is gone. */
     void rest(long nanos) {
         electionDeadlineNanos = Math.max(electionDeadlineNanos, node.now + nanos);
     }
 
-    /** Room on the disk may make the timeout shorter, never longer: room that comes and goes doesn't put off an election. */
+    /** Shortens the timeout when the disk has free space again. It never lengthens it, so a flapping disk cannot postpone an election. */
     void hastenElection() {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + node.drawElectionTimeoutNanos());
     }
 
-    /** Stands after {@code nanos} at the latest, unless there is word of a leader. */
+    /** Campaigns after at most {@code nanos}, unless a leader makes contact first. */
     void stand(long nanos) {
         electionDeadlineNanos = Math.min(electionDeadlineNanos, node.now + nanos);
     }
@@ -64,7 +64,7 @@ final class Follower implements RoleState {
         chunks.clear();
     }
 
-    /** The leader of this term was asked, and has committed that much. */
+    /** Handles the commit index in the leader's ReadIndex reply. */
     void onReadIndex(long index) {
         confirmedCommit = Math.max(confirmedCommit, index);
         if (!node.isInstalling()) {
@@ -72,12 +72,11 @@ final class Follower implements RoleState {
         }
     }
 
-    /** Up to here this log is the leader's. */
     long verifiedIndex() {
         return verifiedIndex;
     }
 
-    /** AppendEntry of the leader of this term (paper, figure 2; docs/internals/lease.md, 2); whether it fitted this log. */
+    /** Handles an AppendEntry of the current leader (paper, figure 2; docs/internals/lease.md, 2). Returns whether the log matched. */
     boolean onAppendEntry(int from, Message.AppendEntry message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
@@ -85,13 +84,13 @@ final class Follower implements RoleState {
         boolean granted = promiseLease(from, message.leaseMillis(), message.term(), message.leaseEpoch());
         EntryId prev = message.prev();
         if (node.isInstalling()) {
-            // The log is being replaced: the leader keeps its promise, and asks again. It is not contradicted: what was
-            // acknowledged to it is in the snapshot.
+            // A snapshot is replacing the log, so the leader gets its lease promise and must retry the entries. The
+            // hint does not retract any acknowledgement, because the snapshot includes those entries.
             EntryId hint = node.log.lastAtOrBelow(prev.index(), prev.term());
             node.send(from, reply(message.seq(), granted, false, hint));
             return false;
         }
-        // What the log has no more is committed, hence the same in every leader's log.
+        // Compacted entries are committed, so they match every leader's log.
         if (prev.index() >= node.log.base().index() && !node.log.holds(prev)) {
             reject(from, message, granted);
             return false;
@@ -118,7 +117,7 @@ final class Follower implements RoleState {
         return true;
     }
 
-    /** The second reply: what was received has become durable. */
+    /** Sends the second reply to an AppendEntry, once its entries are durable. */
     void onPersisted() {
         long durable = acknowledgeable();
         if (node.leader != NodeState.NO_LEADER && durable > acknowledgedIndex) {
@@ -128,9 +127,9 @@ final class Follower implements RoleState {
     }
 
     /**
-     * What is durable, and no more than before while too much waits to be applied: a leader sends only so much beyond what is
-     * acknowledged, so that a node which loads a snapshot, say, need not hold all that has come since. Never less than before in
-     * this term: that would look as if it had been lost.
+     * Returns the index to acknowledge: the durable one, but without advancing while the applier is far behind. That is backpressure, so
+     * that a node which loads a snapshot need not buffer all later entries. The index never falls within a term, because the leader would
+     * treat that as data loss.
      */
     private long acknowledgeable() {
         long durable = Math.min(node.durability.durableIndex(), verifiedIndex);
@@ -140,7 +139,7 @@ final class Follower implements RoleState {
         return index;
     }
 
-    /** A piece of the leader's snapshot (paper, figure 13); it is of no use if this log holds what the snapshot ends with. */
+    /** Handles a snapshot chunk (paper, figure 13). It is not needed if this log already has the snapshot's last entry. */
     void onInstallSnapshot(int from, Message.InstallSnapshot message) {
         node.time.onLeaderHeard(message.term(), message.timeMillis());
         node.adaptiveTiming.follow(message.leaseMillis());
@@ -166,7 +165,7 @@ final class Follower implements RoleState {
                         held && last.index() <= node.durability.durableIndex()));
     }
 
-    /** One at a time: a piece of another leader's snapshot would drop one that is just found complete. */
+    /** Stores one chunk at a time. Otherwise a chunk from another leader could discard a snapshot that has just been completed. */
     private void storeChunk() {
         if (node.isInstalling() || node.diskFull) {
             chunks.clear();
@@ -176,7 +175,7 @@ final class Follower implements RoleState {
         }
     }
 
-    /** A piece is on disk; with the last one the snapshot takes the place of the log, unless it has become needless. */
+    /** Acknowledges a stored chunk. After the last one, installs the snapshot unless the log has caught up meanwhile. */
     void onChunkStored(Input.ChunkStored stored) {
         if (node.isInstalling() || node.leader == NodeState.NO_LEADER) {
             chunks.clear();
@@ -192,7 +191,7 @@ final class Follower implements RoleState {
                 new Message.InstallSnapshotReply(node.term(), 0, false, last, stored.wantedOffset(), false));
     }
 
-    /** A snapshot has taken the place of the log: every leader's log holds what it ends with, as that is committed. */
+    /** Acknowledges an installed snapshot. Its last entry is committed, so it matches every leader's log. */
     void onInstalled(EntryId last) {
         verifiedIndex = last.index();
         acknowledgedIndex = last.index();
@@ -205,7 +204,7 @@ final class Follower implements RoleState {
         }
     }
 
-    /** A stalled disk promises nothing, so that its leader is not kept alive by it. */
+    /** A node with a stalled disk makes no promise, so that it does not sustain a leader that cannot commit. */
     private boolean promiseLease(int from, long leaseMillis, long term, long epoch) {
         if (leaseMillis <= 0 || !node.isDiskHealthy()) {
             return false;
@@ -224,15 +223,15 @@ final class Follower implements RoleState {
         node.send(from, reply(message.seq(), granted, false, hintFor(prev)));
     }
 
-    /** Never below what this node has acknowledged in this term: so a leader sees it if that has been lost. */
+    /** The hint is below an index acknowledged in this term only if that entry was lost, which lets the leader detect the loss. */
     private EntryId hintFor(EntryId prev) {
         return node.log.lastAtOrBelow(prev.index() - 1, prev.term());
     }
 
     /**
-     * The entries before the first write that this log lacks: all that is taken while the disk is full, as if the leader had
-     * sent no more. NO-OPs are few and small, and a new leader can't serve all reads before its own is committed. Writes that
-     * hold up such an entry are taken too, if the leader asks for that.
+     * Returns the entries that a full node accepts: those before the first new write. NO-OPs are accepted because they are few and small,
+     * and a new leader cannot serve all reads until its NO-OP commits. Writes that precede such an entry are accepted too, if the leader
+     * asks for that.
      */
     private List<Entry> withoutNewWrites(Message.AppendEntry message) {
         List<Entry> entries = message.entries();
@@ -250,7 +249,7 @@ final class Follower implements RoleState {
         return entries.subList(0, count);
     }
 
-    /** The size of an entry in memory is more than that of its line and its index record. */
+    /** Charges the entry to the disk reserve if it fits. Its size in memory is an upper bound of its size on disk. */
     private boolean takeFromReserve(Entry entry) {
         if (hasOutgrownMemory() || entry.memoryBytes() > node.diskSpareBytes) {
             return false;
@@ -297,12 +296,12 @@ final class Follower implements RoleState {
                 node.diskRoom);
     }
 
-    /** Whether no new writes are taken, for lack of room on the disk or in memory. */
+    /** Whether new writes are rejected for lack of disk space or memory. */
     private boolean isFull() {
         return node.diskFull || hasOutgrownMemory();
     }
 
-    /** What a snapshot replaces does not count while that is loaded. */
+    /** False while a snapshot loads, because the data that it replaces is about to be freed. */
     private boolean hasOutgrownMemory() {
         return node.memory.isExhausted() && node.appliedIndex >= node.log.base().index();
     }

@@ -12,22 +12,21 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Reads that a node answers without leading (docs/internals/lease.md, 8.3 and 8.5). For a linearizable one it asks the leader for its
- * commit index, and waits until it has committed that much itself; for one of a session it waits until it has committed what the
- * session has seen. A read lease spares the question. What comes in one turn is asked together. Every question has a number of its own, which no life of this node
- * has used before, and is dropped with the term: the answer to an earlier question says nothing about what was committed since.
+ * Reads served by a follower (docs/internals/lease.md, 8.3 and 8.5). A linearizable read sends the leader a ReadIndex request, unless this
+ * node has a read lease, and waits until that index is committed here. A session read waits for the index that the session has seen. The
+ * reads of one turn share a request. Request numbers are unique across restarts, and requests are dropped when the term changes, because a
+ * reply to an earlier request may miss later commits.
  */
 final class FollowerReads {
-    /** Reads that wait here at once. */
     private static final int PENDING_MAX = 65_536;
-    /** Questions under way at once; what comes meanwhile shares the next one. */
+    /** Limits the ReadIndex requests in flight. Reads that arrive at the limit share the next request. */
     private static final int QUESTIONS_MAX = 64;
-    /** How long the leader has to answer, and this node to commit what is wanted: so many election timeouts. */
+    /** How many election timeouts a read may wait for the leader's reply and the local commit. */
     private static final int PATIENCE_TIMEOUTS = 1;
 
     private static final long UNKNOWN = -1;
 
-    /** Tickets that wait, for an answer of the leader or for an index. */
+    /** Reads that wait for a ReadIndex reply, or for an index to be committed. */
     private static final class Waiting {
         private final List<Long> tickets;
         private final long term;
@@ -52,7 +51,7 @@ final class FollowerReads {
     private List<Long> unasked = new ArrayList<>();
     private final Map<Long, Waiting> questions = new HashMap<>();
     private final PriorityQueue<Waiting> byIndex = new PriorityQueue<>(Comparator.comparingLong(each -> each.index));
-    /** All that wait, but for the unasked; the oldest first. */
+    /** All waiting reads except those in {@link #unasked}, oldest first. */
     private final Set<Waiting> byAge = new LinkedHashSet<>();
 
     private int size;
@@ -62,7 +61,6 @@ final class FollowerReads {
         this.node = node;
     }
 
-    /** To be answered here, linearizable, or once an index is committed. */
     void onRead(Input.ReadHere read) {
         boolean newest = read.index() == Input.ReadHere.NEWEST;
         if (newest && node.readLease.isValid(node.now) && size < PENDING_MAX) {
@@ -82,7 +80,7 @@ final class FollowerReads {
         }
     }
 
-    /** The leader has answered; whether its commit index is the one that was asked for. */
+    /** Handles the leader's reply, and returns whether it has a valid commit index for a pending request. */
     boolean onReply(Message.ReadIndexReply reply) {
         Waiting question = questions.remove(reply.number());
         if (question == null) {
@@ -98,7 +96,7 @@ final class FollowerReads {
         return true;
     }
 
-    /** Does once a turn what can be done: answers, gives up, asks. */
+    /** Completes the reads that are ready, fails the expired ones, and sends a ReadIndex request for the new ones. */
     void finishTurn(boolean leads) {
         settleLeased();
         while (!byIndex.isEmpty() && byIndex.peek().index <= node.commitIndex()) {
@@ -122,7 +120,7 @@ final class FollowerReads {
         }
     }
 
-    /** The clock of a turn is read before its requests are taken, so a read waits for a later reading that shows the lease valid. */
+    /** The clock is read before a turn's requests are dequeued, so only a later reading proves the lease valid after a read arrived. */
     private void settleLeased() {
         while (!leased.isEmpty() && node.now - leased.peek().askedNanos > 0) {
             Leased read = leased.remove();
@@ -139,7 +137,7 @@ final class FollowerReads {
         }
     }
 
-    /** When something is answered or given up though nothing happens. */
+    /** Returns when the next read can complete or time out without any other input. */
     long wakeAtNanos() {
         if (!leased.isEmpty()) {
             return node.now + 1;

@@ -16,8 +16,8 @@ final class Followers {
     }
 
     /**
-     * Follows the newest configuration. A member that it lacks is sent nothing from now on: if only that member had the entry that removes
-     * it, its longer log could keep all others from being elected.
+     * Adopts the newest configuration. A removed member is sent nothing from now on: if only that member had the entry that removes it, its
+     * longer log could keep all others from being elected.
      *
      * @param nextIndex the first entry to offer a new member
      */
@@ -40,7 +40,7 @@ final class Followers {
         return all;
     }
 
-    /** Those that vote in either half. The caller must not change the array. */
+    /** Returns the followers that vote. The caller must not change the array. */
     Progress[] voters() {
         return voters;
     }
@@ -60,7 +60,7 @@ final class Followers {
         return node.configuration().isQuorum(id -> id == node.self() ? withSelf : test.test(of(id)));
     }
 
-    /** Up to here a quorum holds the log durably. */
+    /** Returns the last index that is durable on a quorum. */
     long quorumIndex() {
         Configuration configuration = node.configuration();
         long[] match = new long[all.length + 1];

@@ -4,27 +4,26 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How new the data of a node are (docs/internals/lease.md, 8.4), as published to the read path: whoever has applied all entries up to
- * such an index has everything that any client was told before such a moment. Once true it stays true, whoever leads.
- * Immutable.
+ * Bounds the staleness of a node's data, for readers (docs/internals/lease.md, 8.4). It holds pairs of a time and an index: a node that has
+ * applied the index has every write that any client saw before that time. This stays true across leader changes. Immutable.
  */
 public final class Freshness {
     /**
-     * A leader has confirmed it.
+     * A time and index that a leader has confirmed.
      *
-     * @param sinceNanos when this node sent what the leader answered, on this node's clock
-     * @param index the leader's commit index afterwards
+     * @param sinceNanos when this node sent the message that the leader replied to, on this node's clock
+     * @param index the leader's commit index after it received that message
      */
     public record Confirmed(long sinceNanos, long index) {}
 
     private final Confirmed[] confirmed;
 
-    /** Of these, the oldest first. */
+    /** The list must be ordered oldest first. */
     Freshness(List<Confirmed> confirmed) {
         this.confirmed = confirmed.toArray(Confirmed[]::new);
     }
 
-    /** Since when the data may be out of date, with all up to {@code appliedIndex} applied; empty if that is not known. */
+    /** Returns the latest time at which the data up to {@code appliedIndex} is known to have been current, if any. */
     public OptionalLong sinceNanos(long appliedIndex) {
         for (int i = confirmed.length - 1; i >= 0; i--) {
             if (confirmed[i].index <= appliedIndex) {

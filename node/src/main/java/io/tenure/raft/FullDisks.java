@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * What a leader concludes from full disks, its own and those that followers tell of. It steps down before its own is full: a
- * cluster must not stand still for want of room on one node. A follower counts as having room only while its promises are
- * fresh: one that is gone stores nothing either. Learners do not count.
+ * A leader's rules for full disks, its own and its followers'. It steps down when its own runs out of space, so that one node cannot stall
+ * the cluster. A follower counts as having space only if it has promised a lease recently, because a node that is down stores nothing
+ * either. Learners do not count.
  */
 final class FullDisks {
-    /** Within this time a node sees that its disk has become full though it writes nothing; it looks more often. */
+    /** Even a node that writes nothing detects a full disk within this time. */
     static final long SEEN_WITHIN_NANOS = 1_250_000_000;
 
     private final NodeState node;
@@ -24,7 +24,7 @@ final class FullDisks {
     /** This leader's latest entry that uses the disk reserve, and when it was appended. */
     private Mark reserveEntry = new Mark(0, 0);
 
-    /** By full follower: the end of the writes that it was last asked to store in its reserve, and when. */
+    /** For each full follower, the last index that it was asked to store in its disk reserve, and when. */
     private final Map<Integer, Mark> offers = new HashMap<>();
 
     private record Mark(long index, long nanos) {}
@@ -36,8 +36,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether writes are refused before they are appended, hence certainly not done: this node could not store them, or full
-     * disks leave no majority that could, so that they would wait until their clients give up without an answer.
+     * Whether to refuse writes before appending them, because this node or a majority could not store them. Clients then get a definite
+     * failure instead of a timeout.
      */
     boolean refuseWrites() {
         if (node.diskFull) {
@@ -52,8 +52,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether only deletions are taken: from the first scarce disk on, while that can still take the snapshot that frees its log. Unless a majority
-     * has plenty, which does not stand still for one small disk. Scarce ones store all that they are sent, so no deletion waits behind a write.
+     * Whether to accept only deletions. That starts when the first disk is scarce, while it can still hold the snapshot that compacts its
+     * log, unless a majority has plenty of space. Scarce disks store every entry, so no deletion is blocked behind a write.
      */
     boolean areScarce() {
         long fresh = node.now - node.timing().electionTimeoutMinNanos();
@@ -68,9 +68,8 @@ final class FullDisks {
     }
 
     /**
-     * Whether this node is of no use for writes, and the others are a majority without it: they have room, answer, and hold the
-     * whole log, so that each of them can win an election and then commit without this node's disk. Disks may become full at
-     * once and have room at once, being one perhaps: it counts only if all have looked since. To be asked at every tick.
+     * Whether this node's disk is full and the others can elect a leader and commit without it: a quorum of them responds, has free space,
+     * and has the whole log. Nodes may share a disk, so each must have had time to check its own again. Call it on every tick.
      */
     boolean othersAreReady() {
         boolean wereReady = ready;
@@ -137,7 +136,7 @@ final class FullDisks {
                 false, follower -> follower.matchIndex() == node.log.lastIndex() && hasRoomSince(follower, sinceNanos));
     }
 
-    /** Whether the follower has last told that it has room, and has answered what left at {@code sinceNanos} or later. */
+    /** Whether the follower last reported free space, and has replied to a message sent at or after {@code sinceNanos}. */
     private boolean hasRoomSince(Progress follower, long sinceNanos) {
         return !follower.isDiskFull() && lease.hasPromisedSince(follower.slot, sinceNanos);
     }

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leadership on its way from this node to another one, at a request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The
- * leader takes no more writes, brings its successor up to date, gives up the lease, and only then has the successor stand. Clients wait
- * meanwhile, for two election timeouts at most: either this node leads on, or the next leader is known, and they are sent there.
+ * Transfers leadership, on request or because this node stops (thesis, 3.10; docs/internals/lease.md, 6.2). The leader stops accepting
+ * writes, brings the target up to date, gives up its lease, and only then sends TimeoutNow. Clients wait for at most two election timeouts,
+ * until this node resumes or can redirect them to the next leader.
  */
 final class Handover {
-    /** One request, until the next leader is known or it was given up. */
+    /** One attempt, which lasts until the next leader is known or it is aborted. */
     private static final class Transfer {
         private final long ticket;
         private final int target;
         private long deadlineNanos;
-        /** Whether the lease is given up, and the target asked to stand. */
+        /** Whether the lease has been given up and TimeoutNow has been sent. */
         private boolean isTold;
 
         private Transfer(long ticket, int target, long deadlineNanos) {
@@ -45,12 +45,12 @@ final class Handover {
         return transfer != null;
     }
 
-    /** When it is given up. */
+    /** Returns when the transfer times out. */
     long wakeAtNanos() {
         return transfer == null ? Long.MAX_VALUE : transfer.deadlineNanos;
     }
 
-    /** Somebody wants another leader; {@code leader} is null if this node is none. */
+    /** Handles a transfer request. {@code leader} is null if this node is not the leader. */
     void onTransfer(Input.Transfer request, Leader leader) {
         if (leader == null) {
             refuse(request.ticket(), Outcome.NOT_LEADER);
@@ -67,7 +67,7 @@ final class Handover {
         }
     }
 
-    /** The node is about to stop. Whether its leadership has to end at once, as nobody can take over. */
+    /** Starts a transfer before shutdown. Returns whether the leader must resign at once, because no follower can take over. */
     boolean onStop(Input.Stop stop, Leader leader) {
         stopping = true;
         Input.Transfer away = new Input.Transfer(Input.NO_TICKET, Input.Transfer.ANY, stop.patienceNanos());
@@ -84,24 +84,24 @@ final class Handover {
         }
     }
 
-    /** Gives up what has taken too long; whether a leadership that is to end has to end now. */
+    /** Aborts a transfer that has timed out. Returns whether the leader must resign now, because the node is stopping. */
     boolean onTick(Leader leader) {
         return transfer != null && node.now - transfer.deadlineNanos >= 0 && giveUp(leader);
     }
 
-    /** The successor may be gone; whether a leadership that is to end has to end now. */
+    /** Aborts a transfer to that peer. Returns whether the leader must resign now, because the node is stopping. */
     boolean onLinkLost(int peer, Leader leader) {
         return transfer != null && transfer.target == peer && giveUp(leader);
     }
 
-    /** This leadership is over: the next leader has as long to make itself known. */
+    /** Restarts the timeout, to give the next leader time to announce itself. */
     void onStepDown() {
         if (transfer != null) {
             transfer.deadlineNanos = node.now + node.timing().electionTimeoutMinNanos();
         }
     }
 
-    /** The next leader is known, or {@link Raft#NO_LEADER} if it is not in time. */
+    /** Ends the transfer. {@code leader} is {@link Raft#NO_LEADER} if no leader appeared in time. */
     void onNextLeader(int leader) {
         Transfer ended = transfer;
         transfer = null;
@@ -112,7 +112,7 @@ final class Handover {
         }
     }
 
-    /** Goes on, once a turn: nothing happens before the successor has everything, and all of it is committed. */
+    /** Sends TimeoutNow once the target has the whole log and all of it is committed. Called once per turn. */
     void proceed(Leader leader) {
         if (transfer == null || transfer.isTold || node.commitIndex() < node.log.lastIndex()) {
             return;
@@ -124,7 +124,7 @@ final class Handover {
         }
     }
 
-    /** The followers as those who could take over. */
+    /** Returns the followers that the configuration allows to lead. */
     List<Successor> successors(Leader leader) {
         List<Successor> successors = new ArrayList<>();
         for (Progress each : leader.followers()) {
@@ -135,7 +135,7 @@ final class Handover {
         return successors;
     }
 
-    /** Begins; null, or why not. */
+    /** Starts the transfer. Returns the refusal, or null. */
     private Outcome begin(Input.Transfer request, Leader leader) {
         if (transfer != null) {
             return Outcome.TRANSFER_UNDER_WAY;
@@ -161,7 +161,7 @@ final class Handover {
         return stopping;
     }
 
-    /** Of all that could take over, or else of those that answer, the one that has most; null without followers. */
+    /** Returns the best target, or null. It prefers followers that can take over now, then responsive ones, then the longest log. */
     private Progress bestOf(Leader leader) {
         Progress best = null;
         for (Progress each : leader.followers()) {
@@ -184,12 +184,11 @@ final class Handover {
         return node.configuration().member(follower.peer).isInNewHalf();
     }
 
-    /** Whether it could take over at once. */
     private boolean isFit(Progress follower, Leader leader) {
         return objectionTo(follower, leader) == null;
     }
 
-    /** Why it can't take over at once, or null. */
+    /** Returns why the follower cannot take over now, or null if it can. */
     private Outcome objectionTo(Progress follower, Leader leader) {
         if (follower != null && !mayLead(follower)) {
             return Outcome.TARGET_NOT_VOTER;
@@ -201,7 +200,8 @@ final class Handover {
         if (!isNear || follower.isLagging()) {
             return Outcome.TARGET_BEHIND;
         }
-        // A leader that is being removed must go even so. Its successor completes the change from the disk reserve.
+        // A leader that is being removed transfers even to a full node, which completes the change from its disk
+        // reserve.
         boolean stays = node.configuration().member(node.self()).isInNewHalf();
         return follower.isDiskFull() && stays ? Outcome.TARGET_FULL : null;
     }

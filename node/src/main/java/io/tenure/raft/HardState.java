@@ -5,27 +5,27 @@ package io.tenure.raft;
  *
  * @param term latest term seen; -1 before the first election
  * @param votedFor candidate voted for in {@code term}, {@link #NO_VOTE} or {@link #FORGOTTEN_VOTE}
- * @param leasePromisedMillisMax longest lease that this node may still owe; while it rejoins, at least the longest
- *     that it may have promised before
- * @param rejoining whether this node has forgotten what it voted for, promised and acknowledged; see {@link Rejoining}
+ * @param leasePromisedMillisMax length of the longest lease promise that may still be valid, including any that a rejoining node made
+ *     before it lost its state
+ * @param rejoining whether this node has lost its votes, promises or acknowledged entries; see {@link Rejoining}
  */
 public record HardState(long term, int votedFor, long leasePromisedMillisMax, boolean rejoining) {
     /** No vote given in this term. */
     public static final int NO_VOTE = -1;
 
-    /** A vote was given in this term or not, and nobody knows to whom: nobody gets one. */
+    /** The node may have voted in this term before it lost its state, so it must not vote in it again. */
     public static final int FORGOTTEN_VOTE = -2;
 
     /** State of a node that never ran. */
     public static final HardState INITIAL = new HardState(-1, NO_VOTE, 0);
 
-    /** State of a node that has forgotten nothing. */
+    /** Creates the state of a node that is not rejoining. */
     public HardState(long term, int votedFor, long leasePromisedMillisMax) {
         this(term, votedFor, leasePromisedMillisMax, false);
     }
 
     /**
-     * What a node begins with that has lost everything it knew.
+     * Returns the initial state of a node that has lost its data directory.
      *
      * @param leaseMillisMax the longest lease that any member may ever have asked it to promise
      */
@@ -33,12 +33,11 @@ public record HardState(long term, int votedFor, long leasePromisedMillisMax, bo
         return new HardState(-1, NO_VOTE, leaseMillisMax, true);
     }
 
-    /** The same of a node that has forgotten what it acknowledged. */
+    /** Returns a copy for a node that has lost entries that it had acknowledged. */
     public HardState asRejoining() {
         return new HardState(term, votedFor, leasePromisedMillisMax, true);
     }
 
-    /** The same in another term, without a vote. */
     public HardState inTerm(long newTerm) {
         return new HardState(newTerm, NO_VOTE, leasePromisedMillisMax, rejoining);
     }

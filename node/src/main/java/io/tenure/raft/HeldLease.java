@@ -11,7 +11,7 @@ final class HeldLease {
     private final Stamps stamps;
     private final ReadLease lease;
 
-    /** The limbo, and the commit index and end of the log that it was found for. */
+    /** Caches the keys of uncommitted entries, with the commit index and last entry for which they were computed. */
     private Lease.Limbo limbo;
 
     private long limboCommitIndex;
@@ -24,14 +24,14 @@ final class HeldLease {
         lease = new ReadLease(parameters.clockDrift());
     }
 
-    /** This node has taken a whole message with a grant. */
+    /** Accepts a read lease. This node must have appended all entries of the message that granted it. */
     void onGrant(long stamp) {
         if (members.newest().isHolder(self) && stamps.isRemembered(stamp)) {
             lease.onGrant(stamp, stamps.sentNanos(stamp));
         }
     }
 
-    /** A leader stops waiting for a node that has acknowledged a configuration in which it is no holder. */
+    /** Drops the lease if this node is no longer a holder, because the leader stops waiting for it once it acknowledges that change. */
     void onConfigurationChanged() {
         if (!members.newest().isHolder(self)) {
             drop();
@@ -46,7 +46,7 @@ final class HeldLease {
         return lease.isValid(now);
     }
 
-    /** The valid lease as readers may use it. It covers a key outside its limbo once all that is committed has been applied. */
+    /** Returns the valid lease for readers. Once the commit index is applied, it covers all keys without an uncommitted write. */
     Lease forReaders(long term, long commitIndex, EntryId last, Supplier<Lease.Limbo> uncommittedKeys) {
         if (limboCommitIndex != commitIndex || !last.equals(limboLast)) {
             limbo = uncommittedKeys.get();

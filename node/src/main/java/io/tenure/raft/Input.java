@@ -4,10 +4,9 @@ import java.util.List;
 
 /** Everything that can happen to the core. */
 public sealed interface Input {
-    /** Nobody waits for an answer. */
+    /** A ticket identifies a pending request. This value means that no response is expected. */
     long NO_TICKET = -1;
 
-    /** A message of a peer arrived. */
     record Receive(int from, Message message) implements Input {}
 
     /**
@@ -19,140 +18,140 @@ public sealed interface Input {
     /** A leader appends this configuration, unless {@code Raft.obstacleTo} names an obstacle. Nobody gets a response. */
     record Reconfigure(Configuration next) implements Input {}
 
-    /** A leader appends this small entry of its own, even if disks are full, unless it is handing over. Nobody gets a response. */
+    /**
+     * A leader appends this small entry of its own, even if disks are full, unless it is transferring leadership. Nobody gets a response.
+     */
     record Administer(Entry entry) implements Input {}
 
-    /** A leader is to end its term. It may be elected again. */
+    /** Makes a leader step down. It may be elected again. */
     record Resign() implements Input {}
 
     /** A peer says that a committed configuration has removed this node. */
     record Removed() implements Input {}
 
-    /** A client repeats a write that the log holds at {@code index}: waits for that one. */
+    /** A client retries a write that is already in the log at {@code index}, and waits for that entry to commit. */
     record Await(long ticket, long index) implements Input {}
 
     /**
-     * A linearizable read that was not answered on the spot: by ReadIndex (thesis, 6.4), or by a new leader's
-     * first lease. Answered by {@link Output.Ready}.
+     * A linearizable read that the lease could not serve immediately. It gets an {@link Output.Ready} after a ReadIndex round (thesis,
+     * 6.4), or once a new leader has its first lease.
      *
-     * @param keyHash of its key, if a new leader's first lease may answer it; {@link Entry#NO_KEY} if only a majority may
+     * @param keyHash the key's hash, or {@link Entry#NO_KEY} to require a ReadIndex round
      */
     record Read(long ticket, long keyHash) implements Input {}
 
     /**
-     * An answer that rests on the leader's log up to {@code index}, and has no entry of its own (docs/internals/lease.md, 8.6). Answered by
-     * {@link Output.Ready} once that is committed, and nobody else can have committed more before this was asked.
+     * Confirms a result that was computed from the leader's log up to {@code index} but has no entry, such as a failed condition
+     * (docs/internals/lease.md, 8.6). It gets an {@link Output.Ready} once that index is committed and leadership is confirmed.
      */
     record Confirm(long ticket, long index) implements Input {}
 
     /**
-     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after
-     * an election timeout at the latest.
+     * A read that any node may answer (docs/internals/lease.md, 8). Answered by {@link Output.Ready}, or by {@link Output.Refused} after an
+     * election timeout at the latest.
      *
-     * @param index what must be committed before, or {@link #NEWEST}
-     * @param keyHash of its key, which counts for the newest data at a leader
+     * @param index the index that must be committed first, or {@link #NEWEST}
+     * @param keyHash the key's hash, to check whether a lease covers a linearizable read
      */
     record ReadHere(long ticket, long index, long keyHash) implements Input {
-        /** All that is committed when the read is asked: a linearizable read. */
+        /** Requests a linearizable read, which sees everything that was committed when it arrived. */
         public static final long NEWEST = -1;
     }
 
     /**
-     * This node's readers see everything up to {@code index}, its applied index, which they soon may go beyond. Until told for the
-     * first time the core takes it that nobody reads here but by what is committed.
+     * Reports the applied index. Readers may already be ahead of it. Until the first report, the core treats all committed entries as
+     * applied.
      *
-     * @param dataBytes memory that keys and values take then
-     * @param dataBytesMax what they may come to on this node; {@link Long#MAX_VALUE} if nobody looks
+     * @param dataBytes the memory that keys and values use at that index
+     * @param dataBytesMax this node's limit for that memory, or {@link Long#MAX_VALUE} if it has none
      */
     record Applied(long index, long dataBytes, long dataBytesMax) implements Input {
-        /** On a node whose memory nobody looks at. */
+        /** Creates a report without a memory limit. */
         public Applied(long index) {
             this(index, 0, Long.MAX_VALUE);
         }
     }
 
     /**
-     * Leadership is to move. Answered by {@link Output.Ready} once the target leads, or by {@link Output.Refused}.
+     * Requests a leadership transfer. It gets an {@link Output.Ready} once the target leads, or an {@link Output.Refused}.
      *
-     * @param ticket who asks, or {@link #NO_TICKET}
-     * @param target node that is to lead, or {@link #ANY}
-     * @param patienceNanos after so long it is given up, or after an election timeout if that is shorter
+     * @param ticket identifies the request, or is {@link #NO_TICKET}
+     * @param target the next leader, or {@link #ANY}
+     * @param patienceNanos the timeout, which is capped at one election timeout
      */
     record Transfer(long ticket, int target, long patienceNanos) implements Input {
-        /** Whichever follower has most of the log. */
+        /** Lets the leader choose the most up-to-date follower. */
         public static final int ANY = -1;
     }
 
     /**
-     * This node is about to stop: it leads no longer than it must, and never again. See {@code Raft.hasResigned}.
+     * The node is shutting down. It gives up leadership, and does not campaign again. See {@code Raft.hasResigned}.
      *
-     * @param patienceNanos what handing over may take
+     * @param patienceNanos the timeout of the leadership transfer
      */
     record Stop(long patienceNanos) implements Input {}
 
-    /** All writes with a sequence number up to {@code seq} are forced to disk. */
+    /** All writes with a sequence number up to {@code seq} are synced to disk. */
     record Persisted(long seq) implements Input {}
 
-    /** Entries read from disk for {@link Output.Fetch}; empty if they could not be had. */
+    /** Entries read from disk for {@link Output.Fetch}; empty if they could not be read. */
     record Fetched(int peer, long firstIndex, List<Entry> entries) implements Input {}
 
-    /** A piece of this node's snapshot, read for {@link Output.SnapshotFetch}; null if there is no snapshot. */
+    /** A chunk of this node's snapshot, read for {@link Output.SnapshotFetch}; null if there is no snapshot. */
     record SnapshotFetched(int peer, SnapshotChunk chunk) implements Input {}
 
     /**
-     * A piece of a leader's snapshot was written, or was not what was wanted.
+     * A chunk of a leader's snapshot was written, or was rejected as out of order.
      *
-     * @param last the snapshot it is of
-     * @param wantedOffset where the next piece must begin; -1 if nobody looked at it
-     * @param verified whether all of it is here, forced, and what the leader wrote
-     * @param configuration that of a verified snapshot; null if it has none
+     * @param last the snapshot's last entry
+     * @param wantedOffset where the next chunk must begin, or -1 if this one was ignored
+     * @param verified whether the snapshot is complete, synced and free of corruption
+     * @param configuration the configuration in a verified snapshot, or null
      */
     record ChunkStored(EntryId last, long wantedOffset, boolean verified, Configuration configuration)
             implements Input {
-        /** Without a configuration. */
         public ChunkStored(EntryId last, long wantedOffset, boolean verified) {
             this(last, wantedOffset, verified, null);
         }
     }
 
     /**
-     * A snapshot of this node's own is on disk, or was given up.
+     * This node has finished or abandoned a snapshot.
      *
      * @param last the last entry that it includes
-     * @param bytes its size, 0 if it was given up
-     * @param base what the log files begin after by now
+     * @param bytes its size, or 0 if it was abandoned
+     * @param base the entry after which the log files now begin
      */
     record SnapshotWritten(EntryId last, long bytes, EntryId base) implements Input {}
 
     /**
-     * Whether this node's disk has less left than its reserve; false until told otherwise. Told again and again while it has.
+     * Reports whether the disk is full, which means that less than its reserve is free. It is repeated while the disk stays full.
      *
-     * @param lookedNanos when that was seen, on the node's clock
-     * @param spareBytes how much of the reserve may be used for writes that hold up a NO-OP or an administrative entry
+     * @param lookedNanos when the disk was checked, on the node's clock
+     * @param spareBytes how much of the reserve may be used for writes that precede a NO-OP or an administrative entry
      */
     record DiskSpace(boolean full, long lookedNanos, long spareBytes) implements Input {
-        /** With nothing to spare. */
         public DiskSpace(boolean full, long lookedNanos) {
             this(full, lookedNanos, 0);
         }
     }
 
-    /** What this node's disk has left; plenty until told otherwise. */
+    /** Reports the free disk space. The core assumes plenty until the first report. */
     record DiskLeft(DiskRoom room) implements Input {}
 
-    /** Whether any key has a deadline, so that a leader has to count cluster time; none until told otherwise. */
+    /** Reports whether any key has a TTL, in which case a leader must advance cluster time. Initially none has. */
     record Deadlines(boolean any) implements Input {}
 
     /** The link to a peer closed: what was in flight may be lost. */
     record LinkLost(int peer) implements Input {}
 
-    /** Nobody listens at a peer whose link closed: its process is gone, most likely. A hint, no proof. */
+    /** A peer refused a reconnection, so its process has probably died. This is a hint, not a proof. */
     record PeerGone(int peer) implements Input {}
 
-    /** The operator says that a peer has never held anything: the first leader of a cluster need not hear it. */
+    /** The operator declares that a peer has never had data, so the cluster's first election need not wait for it. */
     record KnownEmpty(int peer) implements Input {}
 
-    /** A link to a peer stands, for the first time or again. */
+    /** A connection to a peer has been established. */
     record LinkUp(int peer) implements Input {}
 
     /** Time passed. Needed at {@code Raft.wakeAtNanos}; harmless at any time. */

@@ -7,11 +7,11 @@ import io.tenure.raft.lease.Release;
 import java.util.List;
 
 /**
- * Leads a term: replicates, commits, and earns its lease with every round of messages (paper, 5.3; docs/internals/lease.md, 3 to 5).
+ * The leader role. It replicates, commits, and renews its lease with every round of messages (paper, 5.3; docs/internals/lease.md, 3 to 5).
  * Writes are replicated at once; only advancing the commit index waits for old leases. A leader never truncates its log.
  */
 final class Leader implements RoleState {
-    /** Client requests under way at once. */
+    /** Limits the client requests in progress. */
     private static final int PENDING_MAX = 65_536;
 
     private final NodeState node;
@@ -32,13 +32,13 @@ final class Leader implements RoleState {
     private boolean ownCommitted;
     private Lease.Limbo limbo;
     private long readIndexFloor;
-    /** Nobody was asked for a promise before: the count for stepping down starts here. */
+    /** The timeout for stepping down never counts from before this time, when the leader began to request lease promises. */
     private long askedSinceNanos;
 
     private long heartbeatDueNanos;
     private long diskProofDueNanos;
 
-    /** Takes office, with what the election learned of older leases. */
+    /** Starts leading. {@code wait} has the earlier leaders' leases that the voters reported. */
     Leader(NodeState node, OldLeaseWait wait) {
         this.node = node;
         this.parameters = node.parameters;
@@ -94,13 +94,13 @@ final class Leader implements RoleState {
         return wakeAt;
     }
 
-    /** A client's write, encoded for this term. */
+    /** Appends a client's write, which must be encoded for this term. */
     void propose(long ticket, Entry entry) {
         Outcome refusal = refusal();
         if (refusal == null && disks.refuseWrites()) {
             refusal = Outcome.DISK_FULL;
         }
-        // Alone, any line is taken: that of a transaction may be longer than the settings reckon with.
+        // A single uncommitted entry is always accepted, because a transaction may be larger than the limit.
         if (refusal == null
                 && node.uncommittedBytes() > 0
                 && node.uncommittedBytes() + entry.length() > parameters.uncommittedBytesMax()) {
@@ -125,7 +125,7 @@ final class Leader implements RoleState {
         return ownCommitted;
     }
 
-    /** Appends a configuration, and counts by it at once, so that the lease of this turn already follows it. */
+    /** Appends a configuration and uses its quorum at once, even for the lease that this turn publishes. */
     void reconfigure(Configuration next) {
         int[] oldSlots = next.slotsIn(node.configuration());
         node.appendConfiguration(next);
@@ -159,7 +159,7 @@ final class Leader implements RoleState {
                 readLeaseLeft > 0 ? readLeaseLeft : MemberHealth.NONE);
     }
 
-    /** A repeat of a write that the log holds at {@code index}. */
+    /** Handles a retry of a write that is already in the log at {@code index}. */
     void await(long ticket, long index) {
         if (refusal() != null) {
             node.output.refused.add(new Output.Refused(ticket, Outcome.UNKNOWN));
@@ -196,7 +196,7 @@ final class Leader implements RoleState {
         return disks.areScarce();
     }
 
-    /** A follower asks for the commit index: no round is needed while nobody else can have committed anything. */
+    /** Handles a follower's ReadIndex request. With a valid lease, it needs no round of heartbeats. */
     void readIndex(int from, long number) {
         if (refusal() != null) {
             node.send(from, Message.ReadIndexReply.refusal(node.term(), number));
@@ -208,12 +208,12 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Whether all that any client was told before this step is at or below the commit index (docs/internals/lease.md, 8.4). */
+    /** Whether the commit index is known to cover every write that any client has seen (docs/internals/lease.md, 8.4). */
     private boolean vouches() {
         return ownCommitted && currentLease() != null;
     }
 
-    /** An answer of this term: proof of stop, promise, contact, progress. */
+    /** Handles a reply of this term, which also proves that any earlier lease of its sender has ended. */
     void onAppendEntryReply(int from, Message.AppendEntryReply reply) {
         wait.heardFrom(from);
         Progress follower = progressOf(from);
@@ -241,8 +241,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * A follower whose data have outgrown its memory takes no entries, as the next ones may add to them. Once the data here are so
-     * small that it has room for them, a snapshot of these takes the place of its own.
+     * Recovers a follower that is out of memory. It accepts no entries, because they might add data. So once the leader's data has shrunk
+     * enough to fit, the follower is sent a snapshot.
      */
     private void makeRoom(Progress follower, boolean outgrown) {
         boolean underWay = follower.sending() != null && follower.sending().makesRoom();
@@ -291,7 +291,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** A piece of the snapshot, for a follower that lacks what the log has no more. */
+    /** Sends a snapshot chunk that has been read from disk. */
     void onSnapshotFetched(int peer, SnapshotChunk chunk) {
         Progress follower = progressOf(peer);
         if (follower != null && follower.sending() != null && follower.sending().onFetched(node.now, chunk)) {
@@ -306,7 +306,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** A late vote reply of this term: proof of stop. */
+    /** A late vote reply of this term still proves that its sender's lease has ended. */
     void onVoteReply(int from) {
         wait.heardFrom(from);
     }
@@ -326,44 +326,43 @@ final class Leader implements RoleState {
         }
     }
 
-    /** What this leader believes of each follower. */
     Progress[] followers() {
         return followers.all();
     }
 
-    /** Whether the follower has answered of late. */
+    /** Whether the follower is connected and has promised a lease within the last election timeout. */
     boolean isAnsweredBy(Progress follower) {
         long since = node.now - node.timing().electionTimeoutMinNanos();
         return follower.isReachable() && lease.hasPromisedSince(follower.slot, since);
     }
 
-    /** Gives up the lease, and has the successor stand, with the word that releases what the voters promised. */
+    /** Gives up the lease and sends TimeoutNow, with a release so that the successor need not wait for the lease to expire. */
     void handOverTo(Progress successor) {
         lease.suspend();
-        // The commit index goes first, so that nothing that is applied here is in limbo at the successor.
+        // Send the commit index first, so that the successor can serve reads of all applied keys at once.
         replication.beat(successor);
         node.send(successor.peer, new Message.TimeoutNow(node.term(), release()));
     }
 
     /**
-     * The successor did not take over: this node leads on, and has to be heard by a majority as before. It earns a new lease, in a new
-     * epoch, if it gave up the old one: the word that is still under way speaks of that only.
+     * Resumes after an aborted transfer. If the lease was given up, the next one uses a new epoch, because a delayed TimeoutNow may still
+     * release the old epoch.
      */
     void leadOn() {
         if (lease.isSuspended()) {
-            // A new epoch has no promises yet, so the count for stepping down goes on from the last responses.
-            // The members can change only after their new majority has made newer promises.
+            // A new epoch has no promises yet, so the timeout for stepping down counts from the last responses. The
+            // members can change only after their new majority has made newer promises.
             askedSinceNanos = leaseBaseNanos();
             lease.resume(node.now);
         }
     }
 
-    /** What the present lease and all before it are released by. */
+    /** Returns a release of the current lease and all earlier ones. */
     Release release() {
         return new Release(node.self(), node.term(), lease.epoch());
     }
 
-    /** Index of the first entry that a follower within reach has not acknowledged. */
+    /** Index of the first entry that a reachable follower has not acknowledged. */
     long neededFrom() {
         long needed = Long.MAX_VALUE;
         for (Progress follower : followers.all()) {
@@ -374,7 +373,7 @@ final class Leader implements RoleState {
         return needed;
     }
 
-    /** Entries that only the disk held, for a follower that lags. */
+    /** Sends a lagging follower the entries that were read from disk for it. */
     void onFetched(int peer, long firstIndex, List<Entry> entries) {
         Progress follower = progressOf(peer);
         if (follower != null) {
@@ -382,7 +381,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Whether leadership must end now, and why; null if it goes on (docs/internals/lease.md, 9). */
+    /** Returns why the leader must step down now, or null (docs/internals/lease.md, 9). */
     Event.Kind endsBecause() {
         if (node.now - leaseBaseNanos() > leaseLengthNanos()) {
             return Event.Kind.LEASE_RENEWAL_FAILED;
@@ -395,7 +394,7 @@ final class Leader implements RoleState {
         return commitWatch.isStuck() ? Event.Kind.COMMITS_NOTHING : null;
     }
 
-    /** Once a turn: opens the term and commits, as soon as no old lease can be valid. */
+    /** Appends the term's NO-OP when that is due, and commits if no earlier leader's lease can be valid. Called once per turn. */
     void commit() {
         boolean waiting = wait.isPending(node.now);
         openTerm(waiting);
@@ -406,7 +405,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Once a turn, after {@link #commit}: sends what the inputs of the turn call for, and answers readers. */
+    /** Sends entries and heartbeats, and completes reads. Called once per turn, after {@link #commit}. */
     void replicate() {
         if (reads.hasUnconfirmed()) {
             reads.confirm(currentLease() != null, ownCommitted);
@@ -434,12 +433,12 @@ final class Leader implements RoleState {
         proveIdleDisk();
     }
 
-    /** Once a follower may read what this node has not applied yet, those who read here by lease must not see less. */
+    /** Completes confirmed reads. Followers may then serve entries not yet applied here, so local lease reads must wait for those. */
     private void answerReads() {
         readIndexFloor = Math.max(readIndexFloor, reads.onQuorum(lease.quorumSeq()));
     }
 
-    /** Leadership is over: nobody is left without an answer. */
+    /** Fails all pending requests when leadership ends. */
     void end() {
         writes.onLeadershipLost(node.output);
         reads.onLeadershipLost();
@@ -489,7 +488,7 @@ final class Leader implements RoleState {
             node.settleLeasePromised();
             node.adaptiveTiming.fit(node.now, roundTrips);
             heartbeatDueNanos = node.now + node.timing().heartbeatNanos();
-            if (vouches()) { // for when this node is cut off, and nobody else tells it how new its data are
+            if (vouches()) { // This lets the node serve reads with bounded staleness if it is partitioned later.
                 node.stamps.onConfirmed(node.now, node.commitIndex(), node.appliedIndex);
             }
         }
@@ -501,7 +500,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** An idle leader proves its disk once per election timeout. */
+    /** An idle leader writes once per election timeout, to detect a stalled disk. */
     private void proveIdleDisk() {
         if (node.durability.isIdle() && node.now - diskProofDueNanos >= 0) {
             node.durability.prove(node.now, node.hardState());
@@ -519,7 +518,7 @@ final class Leader implements RoleState {
         return parameters.strictLease() && currentLease() == null ? Outcome.NO_LEASE : null;
     }
 
-    /** Since when no majority has renewed; while no promise is asked for, since when none has answered. */
+    /** Returns when a majority last renewed the lease or, while no promises are requested, last responded. */
     private long leaseBaseNanos() {
         long renewed = noOpAppended && !lease.isSuspended()
                 ? lease.quorumSendNanos(node.now, askedSinceNanos)
@@ -531,7 +530,6 @@ final class Leader implements RoleState {
         return node.timing().leaseMillis() * Timing.NANOS_PER_MILLI;
     }
 
-    /** What this leader believes of that follower; null if the node is not a member. */
     Progress progressOf(int peer) {
         return followers.of(peer);
     }

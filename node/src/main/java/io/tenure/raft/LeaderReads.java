@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * ReadIndex (thesis, 6.4): a read waits until an entry of the leader's own term is committed, takes the commit index, and
- * goes once a majority has answered a message sent after that. Reads of one turn share a round, those that followers ask for
- * among them; a round's number is never used again, as a late answer to it would confirm what it knows nothing of.
+ * The leader's ReadIndex reads (thesis, 6.4). A read waits until an entry of this term is committed, records the commit index, and
+ * completes once a majority has replied to a later message. The reads of one turn share a round, including those of followers. A round's
+ * number is never reused, because a late reply would confirm reads that arrived after it was sent.
  *
- * <p>That entry may have to wait for an old lease. A new leader is leased long before, but not as soon as its first clients ask: their
- * reads go once a lease covers them (docs/internals/lease.md, 5.2).
+ * <p>The term's first commit may have to wait for an old lease, and the new leader gets its own lease much sooner. So reads that arrive
+ * before that lease complete as soon as it covers their keys (docs/internals/lease.md, 5.2).
  */
 final class LeaderReads {
-    /** Rounds under way at once; reads that come meanwhile share the next one. Bounds how fast numbers are used up. */
+    /** Limits the rounds in flight, and so how fast sequence numbers are used. Reads that arrive at the limit share the next round. */
     private static final int ROUNDS_MAX = 64;
 
     private static final int NO_PEER = -1;
 
-    /** Who asks: a follower by its number, or with {@link #NO_PEER} a client of this node by its ticket. */
+    /** A follower and its request number, or {@link #NO_PEER} and the ticket of a local client. */
     private record Asker(int peer, long number) {}
 
-    /** A read that a lease may answer, but for limbo. */
+    /** A read that waits for the leader's first lease. */
     private record Uncovered(long ticket, long keyHash, long askedNanos) {}
 
     /** See {@link Input.Confirm}. */
@@ -36,13 +36,13 @@ final class LeaderReads {
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Asker> waiting = new ArrayList<>();
     private final ArrayDeque<Uncovered> uncovered = new ArrayDeque<>();
-    /** Asked since the clock was read last: that the lease held then says nothing about them. */
+    /** Requests that arrived after the last clock reading, which therefore cannot prove that the lease is valid for them. */
     private final ArrayDeque<Unconfirmed> justAsked = new ArrayDeque<>();
 
     private final PriorityQueue<Unconfirmed> unconfirmed =
             new PriorityQueue<>(Comparator.comparingLong(Unconfirmed::index));
 
-    /** Whether there was a lease when they were last looked at. */
+    /** Whether the lease was valid in the last call of {@link #settle}. */
     private boolean wasLeased;
 
     private int size;
@@ -51,7 +51,7 @@ final class LeaderReads {
         this.node = node;
     }
 
-    /** A client's read; {@code keyHash} as {@link Input.Read} has it. */
+    /** Adds a client's read. See {@link Input.Read} for {@code keyHash}. */
     void add(long ticket, long keyHash) {
         if (keyHash == Entry.NO_KEY) {
             addFor(NO_PEER, ticket);
@@ -61,7 +61,7 @@ final class LeaderReads {
         }
     }
 
-    /** A follower's question. */
+    /** Adds a read to the next ReadIndex round. */
     void addFor(int peer, long number) {
         waiting.add(new Asker(peer, number));
         size++;
@@ -76,7 +76,7 @@ final class LeaderReads {
         return !justAsked.isEmpty() || !unconfirmed.isEmpty();
     }
 
-    /** Has those go whose entries are committed: at once by the lease, else after a round. */
+    /** Completes the confirmations whose index is committed: at once with a lease, and otherwise after a ReadIndex round. */
     void confirm(boolean isLeased, boolean ownCommitted) {
         while (!justAsked.isEmpty() && node.now - justAsked.peek().askedNanos > 0) {
             unconfirmed.add(justAsked.remove());
@@ -96,15 +96,15 @@ final class LeaderReads {
         return size;
     }
 
-    /** Whether reads wait that a lease may cover. */
+    /** Whether any read is waiting for the first lease. */
     boolean wantLease() {
         return !uncovered.isEmpty();
     }
 
     /**
-     * Has the reads go that {@code lease} covers, if there is one. Those in limbo need a round, as all do after the first commit of
-     * the own term: what the lease covers from then on was answered before it came here. The lease held when this turn's clock was
-     * read, which says nothing about a read that was asked after that: it waits until the clock has moved on.
+     * Completes the reads that {@code lease} covers. Keys in limbo need a ReadIndex round. So do all reads after the term's first commit,
+     * because from then on only reads that the lease could not serve arrive here. A read that arrived after this turn's clock reading waits
+     * for the next one, which must show that the lease is still valid.
      */
     void settle(Lease lease, boolean ownCommitted) {
         wasLeased = lease != null;
@@ -123,23 +123,22 @@ final class LeaderReads {
         }
     }
 
-    /** When reads can go that were asked too late for the lease as it was looked at. */
+    /** Requests another turn at once if reads are waiting only for a later clock reading. */
     long wakeAtNanos() {
         return (wantLease() && wasLeased) || !justAsked.isEmpty() ? node.now + 1 : Long.MAX_VALUE;
     }
 
-    /** Whether reads wait for a round to begin, and one may. */
     boolean needsRound() {
         return !waiting.isEmpty() && rounds.size() < ROUNDS_MAX;
     }
 
-    /** All waiting reads join a round; {@code seq} is begun after they arrived. */
+    /** Puts all waiting reads into one round. {@code seq} must have been issued after they arrived. */
     void startRound(long seq, long commitIndex) {
         rounds.add(new Round(seq, commitIndex, waiting));
         waiting = new ArrayList<>();
     }
 
-    /** A majority has answered up to {@code quorumSeq}: the reads of these rounds may go. Largest index told to a follower, or 0. */
+    /** Completes the rounds up to {@code quorumSeq}. Returns the highest read index that it sent to a follower, or 0. */
     long onQuorum(long quorumSeq) {
         long told = 0;
         while (!rounds.isEmpty() && rounds.peek().seq <= quorumSeq) {
@@ -157,7 +156,7 @@ final class LeaderReads {
         return told;
     }
 
-    /** Leadership is over: the reads are asked elsewhere. Followers know it from the term. */
+    /** Refuses the reads of local clients, which retry elsewhere. Followers drop their requests when the term changes. */
     void onLeadershipLost() {
         rounds.forEach(round -> round.askers.forEach(this::refuse));
         waiting.forEach(this::refuse);

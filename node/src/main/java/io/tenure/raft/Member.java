@@ -19,15 +19,15 @@ public record Member(
         int priority,
         long incarnation,
         boolean holdsReadLease) {
-    /** The halves of the configuration in which a member votes. */
+    /** Where a member votes. A joint configuration has two halves: the old voters and the new voters. */
     public enum Role {
-        /** It votes in both halves. */
+        /** Votes both before and after any change in progress. */
         VOTER,
-        /** It receives the log, and votes in neither half. */
+        /** Receives the log, but does not vote. */
         LEARNER,
-        /** It is being promoted, and votes in the new half. */
+        /** Is being promoted, and votes only in the new half of the joint configuration. */
         INCOMING,
-        /** It is being removed, and votes in the old half. */
+        /** Is being removed, and votes only in the old half of the joint configuration. */
         OUTGOING
     }
 
@@ -44,7 +44,6 @@ public record Member(
         return new Member(id, role, peerAddress, clientAddress, region, priority, incarnation, holds);
     }
 
-    /** Whether it votes in either half. */
     public boolean votes() {
         return role != Role.LEARNER;
     }

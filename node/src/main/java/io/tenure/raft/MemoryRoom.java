@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much memory the members have for keys and values. Each tells what these may come to there, in a measure that all share, and a
- * leader lets them grow no further than the least of that: what a member has no room for it would lack for ever. A member that is
- * gone counts with what it told last, as it is to come back. Nothing about safety rests on it.
+ * Tracks each member's memory limit for keys and values, which all members measure in the same way. The leader enforces the smallest limit,
+ * because a member could never catch up with data that does not fit. A member that is down keeps its limit, since it is expected back.
+ * Safety does not depend on this.
  */
 final class MemoryRoom {
-    /** A follower takes new entries until its data are so much more than it told: a leader that asks for room never gets there. */
+    /** A follower accepts writes until it exceeds its limit by 1/4. A leader that enforces the limits never fills it that far. */
     private static final int SPARE_SHARE = 4;
 
     private final int self;
     private final ConfigurationLog members;
 
-    /** What each follower has told last, and the most that it has told, by ID. */
+    /** The latest and the highest limit that each follower has reported, by node ID. */
     private final Map<Integer, Told> told = new TreeMap<>();
 
     private record Told(long bytesMax, long mostBytesMax) {}
@@ -30,13 +30,12 @@ final class MemoryRoom {
         this.members = members;
     }
 
-    /** What keys and values take here, as of the applied index, and what they may come to. */
     void onApplied(Input.Applied applied) {
         dataBytes = applied.dataBytes();
         ownBytesMax = applied.dataBytesMax();
     }
 
-    /** A follower has told what they may come to there; 0 if it does not know. */
+    /** Records a follower's limit. 0 means unknown. */
     void onTold(int peer, long bytes) {
         long bytesMax = bytes == 0 ? Long.MAX_VALUE : bytes;
         if (bytesMax != bytesMaxOf(peer)) {
@@ -45,7 +44,7 @@ final class MemoryRoom {
         }
     }
 
-    /** A follower may be gone: what it had less room for in the end, as it wrote a snapshot perhaps, is no matter when it is back. */
+    /** Restores the follower's highest limit. A temporary reduction, as during a snapshot, will be over when it returns. */
     void onLinkLost(int peer) {
         told.computeIfPresent(peer, (id, last) -> new Told(last.mostBytesMax, last.mostBytesMax));
     }
@@ -55,32 +54,34 @@ final class MemoryRoom {
         return member == self ? ownBytesMax : last == null ? Long.MAX_VALUE : last.bytesMax;
     }
 
-    /** Whether the member has room for the data as they are here. */
+    /** Whether this node's data would fit into the peer's memory. */
     boolean hasRoomAt(int peer) {
         return dataBytes <= bytesMaxOf(peer);
     }
 
-    /** Whether a learner has room to become a voter. Writes in flight fit into the smallest voter, so they count only for a smaller learner. */
+    /**
+     * Whether a learner has enough memory to become a voter. Writes in flight fit into the smallest voter, so they count only for a smaller
+     * learner.
+     */
     boolean hasRoomToVote(int learner, long unappliedBytes) {
         boolean isSmallest = bytesMaxOf(learner) < use(true).dataBytesMax();
         return dataBytes + (isSmallest ? Entry.APPLIED_TIMES_MAX * unappliedBytes : 0) <= bytesMaxOf(learner);
     }
 
-    /** What this node has told its core, for others; 0 if nothing. */
+    /** Returns the limit to report to the leader, or 0 if there is none. */
     long toTell() {
         return ownBytesMax == Long.MAX_VALUE ? 0 : Math.max(1, ownBytesMax);
     }
 
-    /** What this node has told its core. */
     long ownBytesMax() {
         return ownBytesMax;
     }
 
     /**
-     * What is left once all is applied that the log holds; less than nothing if there is too much.
+     * Returns the memory that will be free once the whole log is applied. It is negative if the limit will be exceeded.
      *
-     * @param leads whether this node leads: then it is what the member has left that has least
-     * @param unappliedBytes the memory of the entries that are in the log and not applied here yet
+     * @param leads whether to use the smallest limit of all voters instead of this node's
+     * @param unappliedBytes the memory of the log entries that are not applied yet
      */
     long leftBytes(boolean leads, long unappliedBytes) {
         MemoryUse now = use(leads);
@@ -89,7 +90,7 @@ final class MemoryRoom {
                 : now.dataBytesMax() - now.dataBytes() - unappliedBytes;
     }
 
-    /** What keys and values take, and may take: at a leader on the member that has room for least, else on this node. */
+    /** Returns the memory use and its limit: the smallest of all voters on a leader, and this node's own otherwise. */
     MemoryUse use(boolean leads) {
         int least = self;
         long bytesMax = ownBytesMax;
@@ -108,9 +109,8 @@ final class MemoryRoom {
     }
 
     /**
-     * Whether this node, as a follower, can take no new writes: only if its leader asks nobody for room, as older ones do, or if it
-     * was away while the data outgrew it. What waits to be committed does not count: else followers could keep from being committed
-     * what they wait for.
+     * Whether this follower must reject new writes. That happens only under an older leader that ignores the limits, or if the data grew
+     * while the follower was down. Uncommitted entries do not count, or followers could block the commit that they wait for.
      */
     boolean isExhausted() {
         long most = ownBytesMax;

@@ -1,27 +1,24 @@
 package io.tenure.raft;
 
 /**
- * How much memory keys and values take, and may take.
+ * The memory that keys and values use, and its limit.
  *
- * @param dataBytes what they take
- * @param dataBytesMax what they may come to; {@link Long#MAX_VALUE} if no member has told
- * @param node the member that has room for no more
+ * @param dataBytesMax {@link Long#MAX_VALUE} if no member has reported a limit
+ * @param node the member that sets the limit
  */
 public record MemoryUse(long dataBytes, long dataBytesMax, int node) {
-    /** Before anything is known. */
     public static final MemoryUse UNKNOWN = new MemoryUse(0, Long.MAX_VALUE, -1);
 
-    /** What is left counts as nothing if it is less than this part: large values find no room there. */
+    /** Memory counts as full when less than 1/16 is free, because large values no longer fit. */
     private static final int SCANT_SHARE = 16;
 
     private static final long MIB = 1 << 20;
 
-    /** Whether there is hardly room for more. */
     public boolean isScant() {
         return dataBytes > dataBytesMax - dataBytesMax / SCANT_SHARE;
     }
 
-    /** For a person. */
+    /** Returns the message that users see when the memory is full. */
     @Override
     public String toString() {
         return "the memory of node " + node + " is full: keys and values use " + dataBytes / MIB

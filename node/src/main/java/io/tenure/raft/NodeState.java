@@ -10,21 +10,17 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/**
- * What a node knows whatever its role is (paper, figure 2: state on all servers), and the few ways to change it. Shared by
- * the roles; confined to the core's thread.
- */
+/** The state that all roles share (paper, figure 2: state on all servers). Confined to the core's thread. */
 final class NodeState {
     /** Finding the keys of transactions means parsing them. More than this would delay a new leader's first heartbeat. */
     private static final long LIMBO_PARSED_BYTES_MAX = 256 << 10;
 
-    /** The holder of a read lease finds its limbo again whenever its log changes. */
+    /** Lower than the leader's limit, because the holder of a read lease parses its uncommitted entries whenever its log changes. */
     private static final long HOLDER_PARSED_BYTES_MAX = 32 << 10;
 
-    /** Election timeouts that a node with a full disk waits. */
+    /** A node with a full disk multiplies its election timeout by this factor. */
     private static final int FULL_DISK_TIMEOUTS = 3;
 
-    /** No leader is known. */
     static final int NO_LEADER = -1;
 
     static final long NOT_TOLD = -1;
@@ -32,7 +28,7 @@ final class NodeState {
     /** The last report of a full disk is never older than this: 100 ms between two attempts to write, and 100 ms between two reports. */
     private static final long FULL_TOLD_WITHIN_NANOS = 250_000_000;
 
-    /** So many times what a leader has under way to a follower may wait there to be applied. */
+    /** Limits unapplied entries, in multiples of the replication window. */
     private static final long UNAPPLIED_WINDOWS_MAX = 4;
 
     final Parameters parameters;
@@ -40,27 +36,24 @@ final class NodeState {
     final ConfigurationLog members;
     final Durability durability;
     final Promises promises;
-    /** What holders have said of the ends of their leases. */
+    /** The leases that their holders have ended early. */
     final Releases releases = new Releases();
-    /** The leases of this node's earlier lives; null if it may have had none, or can't tell. */
+    /** Releases all leases from before this boot. Null if the node is new or has lost its state. */
     final Release bootRelease;
 
-    /** How long things take; it may change from turn to turn. */
     final AdaptiveTiming adaptiveTiming;
 
     final QuickElection quickElection;
-    /** How new the data are. */
     final Stamps stamps;
 
     final HeldLease readLease;
 
-    /** What readers here see at least; {@link #NOT_TOLD} if the core is told nothing of it. */
+    /** A lower bound of the applied index, or {@link #NOT_TOLD} before the first {@link Input.Applied}. */
     long appliedIndex = NOT_TOLD;
-    /** What this node has acknowledged to the leader of this term at most, whatever its role was since, and in an earlier life. */
+    /** An upper bound of the indexes that this node has acknowledged in this term. It survives role changes and restarts. */
     long acknowledgedInTerm;
-    /** What waits for the applier; nothing is known of it before {@link #appliedIndex} is told. */
+    /** Committed entries that wait for the applier. They are tracked only once {@link #appliedIndex} has been reported. */
     final Unapplied unapplied = new Unapplied();
-    /** What is asked of the world in this turn. */
     Output output = new Output();
 
     final MemoryRoom memory;
@@ -72,19 +65,17 @@ final class NodeState {
     private long commitIndex;
     private long uncommittedBytes;
     private long uncommittedMemoryBytes;
-    /** Snapshot that is taking the place of the log, null if none is; and the write that does it. */
+    /** The last entry of the snapshot that is being installed, or null. */
     private EntryId installing;
 
     private Configuration installingConfiguration;
     private long installSeq;
     private EntryId installed;
     private long truncatedFrom;
-    /** Whether the disk has a piece of a snapshot to keep. */
+    /** Whether a snapshot chunk is being written. */
     boolean storingChunk;
-    /** The longest lease that this node may still owe somebody. */
     private final LongestPromise promised;
 
-    /** Whether no writes are taken, as the disk has no room for more. */
     boolean diskFull;
 
     /** See {@link Input.DiskSpace#spareBytes}. */
@@ -92,7 +83,7 @@ final class NodeState {
 
     DiskRoom diskRoom = DiskRoom.PLENTY;
 
-    /** When the disk was looked at for that. */
+    /** When {@link #diskFull} was last checked. */
     long diskLookedNanos;
 
     /** Time of the current step. */
@@ -132,8 +123,8 @@ final class NodeState {
             enterTerm(log.last().term());
         }
         acknowledgedInTerm = log.lastIndex();
-        // It led in no term that was not durable, and leads again only in a later one. The lock on the folder says that
-        // the earlier life is over; a folder that was lost had another lock.
+        // A node leads only in durable terms, and after a restart only in later ones. The lock on the data directory
+        // proves that the previous process has ended. That proof fails if the directory was lost.
         bootRelease = hardState.rejoining() || term() < 0 ? null : new Release(self(), term(), Release.ALL_EPOCHS);
     }
 
@@ -154,28 +145,25 @@ final class NodeState {
     }
 
     /**
-     * The commit index as followers may know it: their readers see what they know committed, and the readers of this leader, who ask
-     * nobody, must not see less. So it goes no further than what is applied here.
+     * Returns the commit index to send to followers, capped at the applied index. Otherwise a read on a follower could see a write that a
+     * later lease read on the leader misses.
      */
     long commitIndexToTell() {
         return appliedIndex == NOT_TOLD ? commitIndex : Math.min(commitIndex, appliedIndex);
     }
 
-    /** Readers here see everything up to {@code index}. */
     void onApplied(Input.Applied applied) {
         appliedIndex = applied.index();
         unapplied.onApplied(appliedIndex);
         memory.onApplied(applied);
     }
 
-    /** Whether so much waits for the applier that no more should come. */
+    /** Whether so many entries wait for the applier that replication to this node should pause. */
     boolean isApplierBehind() {
         return unapplied.bytes() > UNAPPLIED_WINDOWS_MAX * parameters.inflightBytesMax();
     }
 
-    /**
-     * Whether it would be long before this node could serve as a leader: it loads a snapshot, or has much else to apply.
-     */
+    /** Whether this node is too far behind to lead, because it is loading a snapshot or has many entries to apply. */
     boolean isLagging() {
         return (appliedIndex != NOT_TOLD && appliedIndex < log.base().index()) || isApplierBehind();
     }
@@ -184,7 +172,7 @@ final class NodeState {
         output.refused.add(new Output.Refused(ticket, reason));
     }
 
-    /** A number that no life of this node has used, nor comes to use soon. */
+    /** Returns a random start for request numbers, so that they do not repeat those of another boot. */
     long drawNumber() {
         return random.nextLong(1, Long.MAX_VALUE / 2);
     }
@@ -213,7 +201,6 @@ final class NodeState {
         return members.newest();
     }
 
-    /** Heartbeat, lease and election timeout as they are now. */
     Timing timing() {
         return adaptiveTiming.get();
     }
@@ -239,7 +226,7 @@ final class NodeState {
         changeHardState(new HardState(term(), candidate, hardState.leasePromisedMillisMax()));
     }
 
-    /** Remembers durably that leases up to {@code leaseMillis} were promised, before the promise leaves (docs/internals/lease.md, 7.1). */
+    /** Persists the length of a lease promise, if necessary, before the promise is sent (docs/internals/lease.md, 7.1). */
     void ensureLeasePromised(long leaseMillis) {
         long noted = hardState.leasePromisedMillisMax();
         long longest = promised.onPromise(now, leaseMillis, noted, !hardState.rejoining());
@@ -249,7 +236,7 @@ final class NodeState {
     }
 
     /**
-     * This node leads, and promises nobody anything. A shorter length than it asks others for is worth no note: it may follow soon.
+     * Lets a leader, which makes no promises, lower the persisted promise length. It stops at its own lease length, as it may follow soon.
      */
     void settleLeasePromised() {
         if (timing().leaseMillis() <= hardState.leasePromisedMillisMax()) {
@@ -257,12 +244,11 @@ final class NodeState {
         }
     }
 
-    /** Whether this node has forgotten its votes; see {@link Rejoining}. */
     boolean isRejoining() {
         return hardState.rejoining();
     }
 
-    /** Votes again, from the next term on. All leases promised before this boot are over; no later restart need mind them. */
+    /** Allows votes from the next term on. All promises from before this boot have expired, so later restarts can ignore them. */
     void endRejoining() {
         changeHardState(new HardState(term(), HardState.FORGOTTEN_VOTE, promised.sinceBootMillis()));
         event(Event.Kind.REJOINED, self(), term());
@@ -275,7 +261,6 @@ final class NodeState {
         }
     }
 
-    /** Appends an entry, here and on its way to the disk. */
     void append(Entry entry) {
         log.append(entry);
         if (members.onAppend(log.lastIndex(), entry)) {
@@ -285,7 +270,6 @@ final class NodeState {
         durability.append(now, entry);
     }
 
-    /** Appends the entry that opens this node's term. */
     void appendNoOp() {
         append(entries.noOp(term()));
     }
@@ -294,7 +278,7 @@ final class NodeState {
         append(entries.members(next, term()));
     }
 
-    /** Cuts the entries from {@code index} on, which contradict the leader's (paper, 5.3). */
+    /** Removes the entries from {@code index} on, which conflict with the leader's (paper, 5.3). */
     void truncateFrom(long index) {
         if (index <= commitIndex) {
             throw new IllegalStateException("truncation at " + index + " of committed " + commitIndex);
@@ -309,7 +293,7 @@ final class NodeState {
         truncatedFrom = truncatedFrom == 0 ? index : Math.min(truncatedFrom, index);
     }
 
-    /** Has the journal put a verified snapshot in the place of the log; until that is done, the log stands still. */
+    /** Asks the journal to replace the log with a verified snapshot. The log must not change until that completes. */
     void startInstall(EntryId last, Configuration configuration) {
         if (last.index() <= commitIndex || log.holds(last)) {
             throw new IllegalStateException("snapshot of " + last + " for a log of " + log.last());
@@ -324,11 +308,7 @@ final class NodeState {
         return installing != null;
     }
 
-    /**
-     * Takes over the snapshot once it is in its place: all it holds is committed.
-     *
-     * @return its last entry; null if none has just been put there
-     */
+    /** Adopts a snapshot once its installation is durable. Returns its last entry, or null if no installation has just completed. */
     EntryId finishInstall() {
         if (installing == null || !durability.isDone(installSeq)) {
             return null;
@@ -348,19 +328,17 @@ final class NodeState {
         return last;
     }
 
-    /** Last entry of the snapshot that took the place of the log last; null if none has. */
     EntryId installed() {
         return installed;
     }
 
-    /** Says once from which index on the log was cut since it was last asked; 0 if it was not. */
     long takeTruncation() {
         long from = truncatedFrom;
         truncatedFrom = 0;
         return from;
     }
 
-    /** Hands out what this turn asks for, and begins the next one's. */
+    /** Returns this turn's output, and starts an empty one. */
     Output takeOutput() {
         Output done = output;
         output = new Output();
@@ -368,8 +346,8 @@ final class NodeState {
     }
 
     /**
-     * The files hold nothing up to {@code base} any more. While a snapshot takes the place of the log, that may be the snapshot's
-     * end, told before the core learns that it is in its place; then this log is over anyway.
+     * Drops the entries up to {@code base}. It does nothing during an installation, when {@code base} may already be the end of the new
+     * snapshot and this log is about to be replaced.
      */
     void compactTo(EntryId base) {
         if (!isInstalling() && base.index() > log.base().index()) {
@@ -392,7 +370,7 @@ final class NodeState {
         }
     }
 
-    /** Keys that an older leader may have acknowledged though this node does not know it: the last old entry included. */
+    /** Returns the keys of all entries after the commit index, including the last. An earlier leader may have committed those writes. */
     Lease.Limbo limboOfUncommitted() {
         return limboOfUncommitted(LIMBO_PARSED_BYTES_MAX);
     }
@@ -405,7 +383,7 @@ final class NodeState {
                 : null;
     }
 
-    /** The keys of all entries after the commit index; all keys if their transactions have more than so many bytes. */
+    /** The keys of all entries after the commit index; all keys if their transactions have more than {@code parsedBytesMax}. */
     private Lease.Limbo limboOfUncommitted(long parsedBytesMax) {
         long first = commitIndex + 1;
         long last = log.lastIndex();
@@ -438,13 +416,13 @@ final class NodeState {
     }
 
     /**
-     * Forgets entries that are applied, on disk, and needed by no peer, but for the last few; and of others what is beyond the
-     * memory for slow followers. Most entries so die young, which garbage collection is made for.
+     * Evicts applied, durable entries from memory. It keeps the last few, and those that slow followers need, up to a limit. So most
+     * entries are short-lived, which makes GC cheap.
      *
-     * @param neededFrom index of the first entry that a follower within reach may yet be sent
+     * @param neededFrom the first index that a reachable follower may still need
      */
     void evict(long neededFrom) {
-        // What is not applied stays: conditions are judged by it.
+        // Unapplied entries stay, because the conditions of transactions are evaluated against them.
         long settled = Math.min(commitIndexToTell(), durability.durableIndex());
         log.evict(Math.min(settled, neededFrom - 1), Math.min(RaftLog.SPARE_BYTES, parameters.logWindowBytesMax()));
         log.evict(settled, parameters.logWindowBytesMax());
@@ -454,7 +432,7 @@ final class NodeState {
         durability.send(to, message, output);
     }
 
-    /** Sends to those of the nodes that are not this one. */
+    /** Sends the message to each of the nodes except this one. */
     void sendToAll(Collection<Integer> nodes, Message message) {
         for (int other : nodes) {
             if (other != self()) {
@@ -467,7 +445,7 @@ final class NodeState {
         output.events.add(new Event(kind, node, term));
     }
 
-    /** The disk tells whether it was full at {@code lookedNanos}: late news prolong nothing. */
+    /** Records the time of the check, not of its delivery, so that a late report cannot make a stalled disk look healthy. */
     void onDiskSpace(boolean full, long lookedNanos) {
         diskFull = full;
         diskLookedNanos = lookedNanos;
@@ -478,7 +456,7 @@ final class NodeState {
         return now - durability.oldestSinceNanos(now) <= parameters.diskDeadlineNanos();
     }
 
-    /** Whether the disk answers, if only that it is full: then what waits for room depends on nothing but more room. */
+    /** Whether the disk responds. A report that it is full counts as a response, because its writes wait only for free space. */
     boolean isDiskHealthy() {
         return now - diskHealthyUntilNanos() <= 0;
     }
@@ -497,8 +475,8 @@ final class NodeState {
     }
 
     /**
-     * A fresh random election timeout (paper, 5.2); with a full disk one so long that every node with room stands before, and
-     * this one only if none of them wins: better a leader for reads than none.
+     * Returns a random election timeout (paper, 5.2). A node with a full disk waits so long that all others campaign first. It still
+     * campaigns if none of them wins, because a leader that serves only reads is better than none.
      */
     long drawElectionTimeoutNanos() {
         long nanos = random.nextLong(timing().electionTimeoutMinNanos(), timing().electionTimeoutMaxNanos() + 1);

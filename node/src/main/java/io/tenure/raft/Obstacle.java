@@ -3,7 +3,7 @@ package io.tenure.raft;
 import java.util.List;
 
 /**
- * Why a leader cannot append a configuration yet. Each of these can pass.
+ * Why a leader cannot append a configuration yet. Each reason may be temporary.
  *
  * @param nodes the members that it concerns, if any
  */

@@ -1,42 +1,42 @@
 package io.tenure.raft;
 
-/** What became of a client's request, whoever finds out: the core, who asks it, or who applies the log. */
+/** The outcome of a client's request, as determined by the core, its caller or the applier. */
 public enum Outcome {
     DONE,
     /** Certainly not done: this node does not lead. */
     NOT_LEADER,
     /** Certainly not done: strictLease is on and the leader has no lease. */
     NO_LEASE,
-    /** Certainly not done: too much is under way. */
+    /** Certainly not done: too many requests are in progress. */
     BUSY,
     /** The write was appended, then leadership was lost: it may still be committed by a later leader. */
     UNKNOWN,
     /** The session is not known any more: whether the write was done before is unknown. */
     SESSION_EXPIRED,
-    /** The number is below the session's window: whether the write was done before is unknown. */
+    /** The request is too old for the session's deduplication window, so it is unknown whether it was applied before. */
     NUMBER_TOO_OLD,
-    /** Certainly not done: the disk of this node is full, or those of so many that no majority could store the write. */
+    /** Certainly not done: this node's disk is full, or so many disks are that no majority could store the write. */
     DISK_FULL,
-    /** Certainly not done: the memory of this node, or of a member, has no room for the write. */
+    /** Certainly not done: the write does not fit into the memory of this node or another member. */
     MEMORY_FULL,
     /** Certainly not done: this node does not lead, and no leader is known, or it does not answer. */
     LEADER_SILENT,
-    /** Certainly not done: the index that the read is to reflect is not committed here yet. */
+    /** Certainly not done: the index that the read must see is not committed here yet. */
     BEHIND,
-    /** Certainly not done: the node that was to lead is not a member. */
+    /** Certainly not done: the transfer's target is not a member. */
     TARGET_UNKNOWN,
-    /** Certainly not done: the node that was to lead is a learner, or is being removed. */
+    /** Certainly not done: the transfer's target is a learner, or is being removed. */
     TARGET_NOT_VOTER,
-    /** Certainly not done: the node that was to lead, or every follower, has not answered of late. */
+    /** Certainly not done: the transfer's target, or every follower, has not responded recently. */
     TARGET_SILENT,
-    /** Certainly not done: the node that was to lead lacks more than it can be sent at once. */
+    /** Certainly not done: the transfer's target is too far behind. */
     TARGET_BEHIND,
-    /** Certainly not done: the disk of the node that was to lead is full, so that it could take no writes. */
+    /** Certainly not done: the transfer's target has a full disk, so it could not accept writes. */
     TARGET_FULL,
-    /** Certainly not done: leadership is on its way already. */
+    /** Certainly not done: another leadership transfer is in progress. */
     TRANSFER_UNDER_WAY,
-    /** Certainly not done: the node that was to lead did not take over in time, and this one leads on. */
+    /** Certainly not done: the transfer's target did not take over in time, and this node is still the leader. */
     TRANSFER_ABORTED,
-    /** This node leads no longer, and the node that was to lead does not, as far as is known. */
+    /** This node has stepped down, but the transfer's target is not known to have become the leader. */
     TRANSFER_ASTRAY
 }

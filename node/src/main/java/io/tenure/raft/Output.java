@@ -4,17 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything the core asks the world to do after one turn. It is the caller's, who may change it. The lease is published before any
- * message or reply of the same turn leaves (docs/internals/lease.md, 6.1).
+ * The effects of one turn of the core. The caller owns this object and may change it. It must publish the lease before it sends any message
+ * or reply of the same turn (docs/internals/lease.md, 6.1).
  */
 public final class Output {
-    /** A message to a peer. */
     public record Send(int to, Message message) {}
 
-    /** The ticket may be answered once the state machine has applied {@code index}. */
+    /** The request may be completed once the state machine has applied {@code index}. */
     public record Ready(long ticket, long index) {}
 
-    /** The ticket will not be answered by this leadership. */
+    /** The request has failed, or its outcome is unknown. */
     public record Refused(long ticket, Outcome outcome) {}
 
     /** Work for the disk that is not part of the log. */
@@ -24,16 +23,15 @@ public final class Output {
     public record Fetch(int peer, long firstIndex, int bytesMax) implements DiskTask {}
 
     /**
-     * Asks for a piece of this node's snapshot, on behalf of {@code peer}; answered by {@link Input.SnapshotFetched}.
+     * Requests a chunk of this node's snapshot for {@code peer}. The response is {@link Input.SnapshotFetched}.
      *
-     * @param wanted the snapshot that is being sent, {@link EntryId#NONE} for the newest; if it is gone, the newest from its
-     *     beginning
-     * @param leastIndex an older snapshot than one up to here is of no use, so a newer one has to be written; 0 if any is
+     * @param wanted the snapshot being sent; if it is {@link EntryId#NONE} or was deleted, the newest is read from its start
+     * @param leastIndex the index that the snapshot must reach, even if a new one has to be written; 0 for any
      */
     public record SnapshotFetch(int peer, EntryId wanted, long offset, int bytesMax, long leastIndex)
             implements DiskTask {}
 
-    /** A piece of a leader's snapshot, to be kept; one at a time, always answered by {@link Input.ChunkStored}. */
+    /** Stores a chunk of a leader's snapshot. One is in progress at a time, and each gets an {@link Input.ChunkStored}. */
     public record StoreChunk(SnapshotChunk chunk) implements DiskTask {}
 
     final List<Send> messages = new ArrayList<>();
@@ -44,12 +42,12 @@ public final class Output {
     final List<Event> events = new ArrayList<>();
     private EntryId installed;
 
-    /** Messages that may leave now; what they depend on is durable. */
+    /** Returns the messages to send. The state that they depend on is already durable. */
     public List<Send> messages() {
         return messages;
     }
 
-    /** Entries newly committed, in order; the last one stands at the commit index. */
+    /** Entries newly committed, in order; the last one is at the commit index. */
     public List<Entry> committed() {
         return committed;
     }
@@ -70,20 +68,17 @@ public final class Output {
         return events;
     }
 
-    /**
-     * A snapshot has taken the place of the log, up to this position; null if none has. It comes before {@link #committed},
-     * and before what the log holds now.
-     */
+    /** Returns the last entry of a snapshot that has replaced the log, or null. Load it before applying {@link #committed}. */
     public EntryId installed() {
         return installed;
     }
 
-    /** Whether there is nothing for the state machine, nor for those who wait for it. */
+    /** Whether there is nothing to apply, and no request to complete after applying. */
     public boolean changesNoState() {
         return committed.isEmpty() && ready.isEmpty() && installed == null;
     }
 
-    /** Takes in what a later turn has for the state machine, which had no room for this one's. */
+    /** Merges a later turn's work for the state machine into this output, which did not fit into the applier's queue. */
     public void addStateChanges(Output later) {
         if (later.installed != null) {
             install(later.installed);
@@ -92,7 +87,7 @@ public final class Output {
         ready.addAll(later.ready);
     }
 
-    /** The snapshot holds all that was committed before. */
+    /** Drops the entries that were committed earlier, because the snapshot includes them. */
     void install(EntryId last) {
         installed = last;
         committed.clear();

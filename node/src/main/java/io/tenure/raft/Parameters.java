@@ -3,10 +3,10 @@ package io.tenure.raft;
 import io.tenure.raft.lease.ClockDrift;
 
 /**
- * What the core is told once. Checked by the settings, which explain; here a wrong value is a bug.
+ * The core's fixed parameters. The settings have validated them, so an invalid value here is a bug.
  *
  * @param founding the configuration until the log has one; a node that joined later is not in it
- * @param timing what timing begins with; the lease travels in messages and may differ between nodes
+ * @param timing the initial timing; the lease travels in messages and may differ between nodes
  * @param adaptiveTiming whether timing then fits the measured round trips
  * @param clockDrift how far off this node's own clock may run; other nodes have their own bounds
  * @param strictLease neither reads nor writes without a lease, and NO-OP only after old leases ran out
@@ -16,8 +16,8 @@ import io.tenure.raft.lease.ClockDrift;
  * @param uncommittedBytesMax bytes of entries not yet committed, beyond which writes are refused as BUSY
  * @param logWindowBytesMax bytes of entries kept in memory for followers that lag
  * @param snapshotBytesPerSecondMax how fast a snapshot is sent to a follower
- * @param limboKeysMax more keys than these in limbo mean all keys
- * @param sentMax messages whose sending time a leader remembers, a power of two: an answer that comes after so many more earns no lease
+ * @param limboKeysMax with more uncommitted keys than this, a new leader's lease covers no key
+ * @param sentMax messages whose sending time a leader remembers, a power of two: a reply to an older one does not renew the lease
  */
 public record Parameters(
         int nodeId,
@@ -34,7 +34,7 @@ public record Parameters(
         long snapshotBytesPerSecondMax,
         int limboKeysMax,
         int sentMax) {
-    /** Entries in one AppendEntry. */
+    /** The most entries in one AppendEntry. */
     public static final int BATCH_ENTRIES_MAX = 4096;
 
     /** Enough for the longest lease with a message each half a millisecond. */
@@ -50,7 +50,6 @@ public record Parameters(
         }
     }
 
-    /** The same, but for how many messages are remembered. */
     public Parameters withSentMax(int messages) {
         return new Parameters(
                 nodeId,
@@ -69,7 +68,7 @@ public record Parameters(
                 messages);
     }
 
-    /** The same limits for a node of another cluster, whose timing stays as it is. */
+    /** Returns the same limits for a node of another cluster, with fixed timing. */
     public Parameters with(int otherNodeId, Configuration otherFounding, Timing otherTiming) {
         return new Parameters(
                 otherNodeId,

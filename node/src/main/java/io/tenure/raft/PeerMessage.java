@@ -1,4 +1,4 @@
 package io.tenure.raft;
 
-/** Anything that one node tells another: a {@link Message}, or else nothing for the core. */
+/** Any message between nodes. The core handles only those that are a {@link Message}. */
 public interface PeerMessage {}

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tickets of writes that this leadership appended, or that wait for an entry that the log already held. A ticket belongs to
- * an index of this leader's log, which this leader never truncates; with the leadership they all end as unknown.
+ * The writes that wait for their entries to commit. An index is enough to identify an entry, because a leader never truncates its log, and
+ * all pending writes end as unknown when it steps down.
  */
 final class PendingWrites {
     private final ArrayDeque<Output.Ready> proposed = new ArrayDeque<>();
@@ -24,7 +24,7 @@ final class PendingWrites {
         return proposed.size() + awaited.size();
     }
 
-    /** Hands out the tickets whose entries are committed. */
+    /** Completes the writes whose entries are committed. */
     void onCommit(long commitIndex, Output output) {
         while (!proposed.isEmpty() && proposed.peek().index() <= commitIndex) {
             output.ready.add(proposed.poll());

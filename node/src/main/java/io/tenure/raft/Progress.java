@@ -4,8 +4,8 @@ import io.tenure.raft.lease.LeaderLease;
 import java.util.ArrayDeque;
 
 /**
- * What the leader believes of one follower (paper, figure 2: nextIndex, matchIndex) and how it sends to it: one message at a
- * time until the logs are known to meet (probing), then many in flight, assuming that they arrive.
+ * The leader's replication state for one follower (paper, figure 2: nextIndex, matchIndex). It sends one message at a time until it finds
+ * where the logs match (probing), and then pipelines messages.
  */
 final class Progress {
     private static final int INFLIGHT_MESSAGES_MAX = 256;
@@ -14,18 +14,18 @@ final class Progress {
 
     final int peer;
 
-    /** Its position in the leader's newest configuration. */
+    /** The follower's position in the leader's newest configuration. */
     int slot;
 
     private final long inflightBytesMax;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;
     private long matchIndex;
-    /** What leaves with a larger number leaves after {@link #matchIndex} was heard of. */
+    /** Messages with a higher sequence number were sent after the leader learned of {@link #matchIndex}. */
     private long matchSeq;
 
     private long nextIndex;
-    /** The largest commit index that a message has carried to it. */
+    /** The highest commit index that the follower has been sent. */
     private long toldCommitIndex;
 
     private boolean probing = true;
@@ -34,29 +34,26 @@ final class Progress {
     private long fetchIndex;
 
     private boolean fetchFailed;
-    /** Whether the follower takes no writes, as its disk is full. */
     private boolean diskFull;
 
     private DiskRoom diskRoom = DiskRoom.PLENTY;
-    /** Whether it is far behind in applying. */
     private boolean lagging;
-    /** Whether the link to it is lost, and nothing was heard of it since. */
     private boolean unreachable;
-    /** Set while the follower needs a snapshot: the log begins after what it lacks, or it can't take entries one by one. */
+    /** The snapshot transfer, or null. A follower needs one if it lacks compacted entries or is out of memory. */
     private SnapshotSending sending;
 
-    /** The follower's number of what was heard of it last; 0 if it had none. */
+    /** The stamp of the follower's latest reply (see {@link Stamps}), or 0. */
     private long stamp;
 
-    /** A grant counts from this time. It is never too early, because a turn reads the clock after it has taken its messages. */
+    /** A read lease counts from this time. It is never too early, because a turn reads the clock after it dequeues its messages. */
     private long stampReceivedNanos;
 
-    /** Of a learner: the end of the leader's log at some moment, which it has yet to reach, and that moment. */
+    /** The index that a learner must reach next: the leader's last index at {@link #goalNanos}. */
     private long goalIndex;
 
     private long goalNanos = LeaderLease.NEVER;
 
-    /** Of a learner: it has all that the leader's log had at this time. */
+    /** A learner has every entry that the leader had at this time. */
     private long caughtUpNanos = LeaderLease.NEVER;
 
     Progress(int peer, long nextIndex, long inflightBytesMax) {
@@ -65,7 +62,7 @@ final class Progress {
         this.inflightBytesMax = inflightBytesMax;
     }
 
-    /** Durable on the follower and equal to this log, up to here. */
+    /** Returns the last index that matches the leader's log and is durable on the follower. */
     long matchIndex() {
         return matchIndex;
     }
@@ -74,12 +71,10 @@ final class Progress {
         return nextIndex;
     }
 
-    /** Whether it is not known where the logs meet. */
     boolean isProbing() {
         return probing;
     }
 
-    /** What the follower finds again when it sent what was heard of it last. */
     long stamp() {
         return stamp;
     }
@@ -88,83 +83,79 @@ final class Progress {
         return stampReceivedNanos;
     }
 
-    /** Whether the follower said last that its disk is full, or its memory: then it drops the writes that reach it. */
+    /** Whether the follower last reported a full disk or full memory, in which case it drops new writes. */
     boolean isDiskFull() {
         return diskFull;
     }
 
-    /** As it said last. */
     DiskRoom diskRoom() {
         return diskRoom;
     }
 
-    /** Whether what is sent has a way to it, as far as is known. */
+    /** False from the loss of the connection until it is restored or the follower replies. */
     boolean isReachable() {
         return !unreachable;
     }
 
-    /** The link is there again, or the follower was heard of. */
     void onReachable() {
         unreachable = false;
     }
 
-    /** Whether the follower said last that it could not serve as a leader, as it has too much to apply. */
+    /** Whether the follower last reported that it is too far behind to lead. */
     boolean isLagging() {
         return lagging;
     }
 
-    /** Whether it works at something that takes long, and acknowledges nothing new meanwhile. */
+    /** Whether the follower is busy applying entries or installing a snapshot, so that no acknowledgements are expected. */
     boolean isLoading() {
         return lagging || (sending != null && sending.isSent());
     }
 
-    /** What the follower says of itself; told before what else its answer says. */
+    /** Records the follower's status. Call it before {@link #onSuccess}, which depends on it. */
     void onState(long now, Message.AppendEntryReply reply) {
         diskFull = reply.diskFull();
         diskRoom = reply.diskRoom();
         lagging = reply.lagging();
-        if (reply.stamp() > 0) { // The newest that has come, not the largest: after a restart its numbers begin anew.
+        if (reply.stamp() > 0) { // Keep the latest stamp, not the highest, because stamps start at a random value after a restart.
             stamp = reply.stamp();
             stampReceivedNanos = now;
         }
     }
 
-    /** The snapshot on its way, null if none is needed. */
     SnapshotSending sending() {
         return sending;
     }
 
-    /** Whether that can go: a full disk has no room for it, but a full memory has if it brings less than is there. */
+    /** Whether snapshot chunks may be sent. A full follower accepts only a snapshot that reduces its memory use. */
     boolean takesSnapshot() {
         return sending != null && (!diskFull || sending.makesRoom());
     }
 
-    /** The follower lacks entries that the log has no more, or that it can't take one by one. */
+    /** Switches from sending entries to sending a snapshot. */
     void sendSnapshot(SnapshotSending snapshot) {
         probeFrom(matchIndex + 1);
         fetchIndex = 0;
         sending = snapshot;
     }
 
-    /** The follower holds everything up to {@code index} now, and takes entries again. */
+    /** Resumes sending entries, after {@code index}. */
     void onInstalled(long index) {
         sending = null;
         probeFrom(index + 1);
     }
 
-    /** The log begins after {@code base} now: a follower that lags behind is asked anew where it stands. */
+    /** Probes the follower again if its next entry has been compacted. */
     void onCompacted(long base) {
         if (sending == null && nextIndex <= base) {
             probeFrom(base + 1);
         }
     }
 
-    /** A message that carries this commit index has left. */
     void onToldCommit(long index) {
         toldCommitIndex = index;
     }
 
-    /** Whether it should be told of a commit: it has the entries, as far as is known, and no message since has said so. */
+    /** Whether the follower is replicating normally but has not been sent this commit index. */
     boolean lacksCommit(long index) {
         return toldCommitIndex < index && !probing && !unreachable && sending == null;
     }
@@ -180,7 +171,6 @@ final class Progress {
         return inflight.size() < INFLIGHT_MESSAGES_MAX && inflightBytes < inflightBytesMax;
     }
 
-    /** Entries up to {@code lastIndex} are on their way. */
     void onSent(long lastIndex, long bytes) {
         if (probing) {
             probeSent = true;
@@ -203,8 +193,8 @@ final class Progress {
     }
 
     /**
-     * The disk answered; whether the entries from {@code index} on are what is to be sent now. They are not if the follower
-     * turned out to need others since. If there were none, the next heartbeat asks again.
+     * Ends a disk read, and returns whether to send its entries. The follower may need other entries by now. If the read found none, the
+     * next heartbeat retries it.
      */
     boolean onFetched(long index, boolean found) {
         if (index != fetchIndex) {
@@ -216,8 +206,8 @@ final class Progress {
     }
 
     /**
-     * Sees whether the follower has lost what it had acknowledged in this term: it answers what was sent after that was known
-     * here, and holds less. An answer to anything earlier may only be late. Then only what it acknowledges anew counts.
+     * Resets the match index and returns true if the follower has lost entries that it acknowledged in this term. Only a reply to a message
+     * sent after that acknowledgement proves the loss, because other replies may just be late.
      */
     boolean forgetIfWentBack(Message.AppendEntryReply reply) {
         long held = reply.success() ? reply.matchIndex() : reply.hint().index();
@@ -230,10 +220,10 @@ final class Progress {
     }
 
     /**
-     * The follower's log is this one up to {@code received}, and durable there up to {@code match}. If its disk is
-     * full, it drops what else is on its way: that is sent again once it has room.
+     * Records that the follower's log matches up to {@code received}, and is durable up to {@code match}. A full follower drops the other
+     * entries in flight, so they are sent again once it has space.
      *
-     * @param lastSeq the last number that a message was given so far
+     * @param lastSeq the latest sequence number that the leader has used
      */
     void onSuccess(long match, long received, long lastSeq) {
         if (match > matchIndex) {
@@ -254,8 +244,8 @@ final class Progress {
     }
 
     /**
-     * The logs do not meet where assumed; they may at {@code commonIndex}. Never below what is known to match. One loss makes
-     * the follower reject all that was in flight behind it: what a probe has already taken into account is not news.
+     * Backs up to probe after {@code commonIndex}, but never below the match index. One lost message makes the follower reject all later
+     * ones in flight, so rejections that the current probe already accounts for are ignored.
      */
     void onReject(long commonIndex) {
         long index = Math.max(matchIndex, commonIndex) + 1;
@@ -278,7 +268,7 @@ final class Progress {
         return caughtUpNanos != LeaderLease.NEVER && caughtUpNanos - sinceNanos >= 0 && sending == null;
     }
 
-    /** What was in flight may be lost. */
+    /** Returns to probing, because the messages in flight may be lost. */
     void onLinkLost() {
         unreachable = true;
         probeFrom(matchIndex + 1);

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * How soon nodes stand that have seen their leader go, or heard it resign: within 30 ms, each at its own time, so that they don't split the
- * votes; and again soon, as others may see it a little later. Only a few times: the hint may be wrong. Who stands in earnest is not
- * hurried, as votes have to be written: standing again would only make more to be written.
+ * Shortens the election timeout after the leader has died or resigned. The survivors campaign within 30 ms, staggered to avoid split votes.
+ * They retry the pre-vote quickly, as others may notice later, but only a few times, as the leader may be alive. A real election keeps the
+ * normal timeout, because votes need an fsync and retrying would only queue more of them.
  */
 final class QuickElection {
     private static final long SPREAD_NANOS = 30 * Timing.NANOS_PER_MILLI;
@@ -31,12 +31,11 @@ final class QuickElection {
         candidaciesLeft = CANDIDACIES_MAX;
     }
 
-    /** There is a leader. */
     void end() {
         candidaciesLeft = 0;
     }
 
-    /** When to stand: the survivors take turns, in the order of their ids, beginning after the one that is gone. */
+    /** Returns the delay before campaigning. The survivors take turns in the order of their IDs, starting after the old leader. */
     long drawFirstNanos() {
         List<Integer> voters = members.newest().voters();
         int nodes = voters.size();
@@ -45,7 +44,7 @@ final class QuickElection {
         return turn * turnNanos + random.nextLong(0, turnNanos / 2);
     }
 
-    /** How long to ask in a pre-vote; 0 if there is no haste. */
+    /** Returns the short timeout for a pre-vote, or 0 if the normal one applies. */
     long drawPreVoteNanos() {
         if (candidaciesLeft == 0) {
             return 0;
@@ -54,7 +53,7 @@ final class QuickElection {
         return drawFirstNanos() + SPREAD_NANOS;
     }
 
-    /** When to stand again after votes were split: as soon as in the first place, or if there is no haste, no sooner than ever. */
+    /** Returns the delay after a split vote: short during a quick election, and otherwise a full election timeout. */
     long drawRetryNanos() {
         return candidaciesLeft == 0 ? timing.get().electionTimeoutMaxNanos() : drawFirstNanos();
     }

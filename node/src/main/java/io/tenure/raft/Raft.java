@@ -16,7 +16,6 @@ import java.util.random.RandomGenerator;
  * #takePersist} is called whenever the journal can take one more write.
  */
 public final class Raft {
-    /** No leader is known. */
     public static final int NO_LEADER = NodeState.NO_LEADER;
 
     private final NodeState node;
@@ -24,7 +23,7 @@ public final class Raft {
     private final Voter voter;
     private final Handover handover;
     private final FollowerReads reads;
-    /** While this node has forgotten its votes; null otherwise. */
+    /** Null unless this node has lost its state and may not vote yet. */
     private Rejoining rejoining;
 
     /**
@@ -43,7 +42,7 @@ public final class Raft {
         role = new Follower(node);
     }
 
-    /** Takes in one thing that happened, at {@code now}, which never goes back. */
+    /** Processes one input. {@code now} must never decrease. */
     public void step(long now, Input input) {
         node.now = now;
         node.time.count(node.term(), now);
@@ -70,7 +69,6 @@ public final class Raft {
         }
     }
 
-    /** Everything but messages and the requests of clients. */
     private void onEvent(Input input) {
         if (input instanceof Input.Persisted persisted) {
             onPersisted(persisted.seq());
@@ -120,7 +118,7 @@ public final class Raft {
         }
     }
 
-    /** Closes the turn: what piled up is replicated, committed and published together. */
+    /** Ends the turn. All its inputs are replicated and committed as one batch. */
     public Output finishTurn() {
         if (role instanceof Leader leader) {
             leader.commit();
@@ -142,45 +140,45 @@ public final class Raft {
         return node.time.reading().millis();
     }
 
-    /** What a restart may go on from. If it is less than what is noted, it must be noted before the next {@link #takePersist} is written. */
+    /**
+     * Returns the cluster time to resume from after a restart. If it is lower than the persisted one, persist it before writing the next
+     * {@link #takePersist}.
+     */
     public TimeReading durableTime() {
         return node.time.durable();
     }
 
-    /** Last entry of the snapshot that took the place of the log last; null if none has since this node started. */
+    /** Returns the last entry of the most recently installed snapshot, or null if none was installed since boot. */
     public EntryId installed() {
         return node.installed();
     }
 
-    /**
-     * Says once from which index on the log was cut since it was last asked; 0 if it was not. What stands there now was appended
-     * afterwards.
-     */
+    /** Returns the lowest index that was truncated since the last call, or 0. Any entries from that index on are new. */
     public long takeTruncation() {
         return node.takeTruncation();
     }
 
-    /** What keys and values take, and may take: at a leader on the member that has room for least, else on this node. */
+    /** Returns the memory use and its limit: the smallest of all voters on a leader, and this node's own otherwise. */
     public MemoryUse memoryUse() {
         return node.memory.use(role instanceof Leader);
     }
 
-    /** What of that is left once all is applied that the log holds; less than nothing if there is too much. */
+    /** Returns the memory that will be free once the whole log is applied. It is negative if the limit will be exceeded. */
     public long memoryLeftBytes() {
         return node.memory.leftBytes(role instanceof Leader, node.unappliedBytes());
     }
 
-    /** Whether this node leads, and disks have room for deletions only. */
+    /** Whether this node leads, and disks have space for deletions only. */
     public boolean takesOnlyDeletions() {
         return role instanceof Leader leader && leader.takesOnlyDeletions();
     }
 
-    /** What keys and values may come to on this node, as the core was told. */
+    /** Returns this node's memory limit for keys and values, as last reported to the core. */
     public long ownDataBytesMax() {
         return node.memory.ownBytesMax();
     }
 
-    /** The followers as those that could take over; none if this node does not lead. */
+    /** Returns the possible targets of a leadership transfer; empty if this node is not the leader. */
     public List<Successor> successors() {
         return role instanceof Leader leader ? handover.successors(leader) : List.of();
     }
@@ -190,7 +188,7 @@ public final class Raft {
         return node.members.view(isSilent());
     }
 
-    /** The newest configuration in the log, by which this node counts. */
+    /** Returns the newest configuration in the log, which defines this node's quorums. */
     public Configuration configuration() {
         return node.configuration();
     }
@@ -241,12 +239,12 @@ public final class Raft {
         return role instanceof Leader leader ? leader.awaitedHolder() : ReadGrants.NOBODY;
     }
 
-    /** How new the data of this node are, or null if that is not known. */
+    /** Returns the bound on the staleness of this node's data, or null if there is none. */
     public Freshness freshness() {
         return node.stamps.freshness();
     }
 
-    /** When a {@link Input.Tick} is due though nothing else happens. */
+    /** Returns when the next {@link Input.Tick} is due. */
     public long wakeAtNanos() {
         long wakeAt = Math.min(role.wakeAtNanos(), reads.wakeAtNanos());
         if (rejoining != null) {
@@ -255,15 +253,12 @@ public final class Raft {
         return Math.min(wakeAt, handover.wakeAtNanos());
     }
 
-    /**
-     * Whether requests of clients are to wait, as leadership is on its way to another node: that is decided within two
-     * election timeouts, and then they are taken here, or sent where they can be.
-     */
+    /** Whether client requests should wait for a leadership transfer to end, which takes at most two election timeouts. */
     public boolean holdsRequests() {
         return handover.isUnderWay();
     }
 
-    /** Whether this node, told to stop, leads no more: once the output is done, the process may end. */
+    /** Whether the process may exit after {@link Input.Stop}, once it has carried out the output. */
     public boolean hasResigned() {
         return handover.isStopping() && !handover.isUnderWay() && !(role instanceof Leader);
     }
@@ -290,17 +285,17 @@ public final class Raft {
         return node.commitIndex();
     }
 
-    /** The log, to look at; nobody but the core changes it. */
+    /** Returns the log. The caller must not change it. */
     public RaftLog log() {
         return node.log;
     }
 
-    /** Up to here the log is on this node's disk. */
+    /** Returns the last index that is synced to this node's disk. */
     public long durableIndex() {
         return node.durability.durableIndex();
     }
 
-    /** Longest lease that this node may still owe, in milliseconds. */
+    /** Returns the length of this node's longest lease promise that may still be valid. */
     public long leasePromisedMillisMax() {
         return node.hardState().leasePromisedMillisMax();
     }
@@ -310,12 +305,12 @@ public final class Raft {
         return node.timing();
     }
 
-    /** Members that this node must hear before it may stand, as it holds nothing ({@link Bootstrap}) or rejoins; else empty. */
+    /** Returns the members that must respond before this empty ({@link Bootstrap}) or rejoining node may campaign. */
     public List<Integer> awaitedMembers() {
         return rejoining != null ? rejoining.awaited() : voter.bootstrap().awaited();
     }
 
-    /** Whether this node has forgotten its votes, so that it gives none yet. */
+    /** Whether this node has lost its state and may not vote yet. */
     public boolean isRejoining() {
         return rejoining != null;
     }
@@ -357,7 +352,7 @@ public final class Raft {
     private void onAppendEntry(int from, Message.AppendEntry append) {
         if (append.term() < node.term()) {
             node.event(Event.Kind.APPEND_REJECTED, from, node.term());
-            // No seq: the sender may lead this term by the time it reads this, and its numbers have begun anew.
+            // Do not echo seq. The sender may lead this term when the reply arrives, and its sequence numbers restart.
             node.send(
                     from,
                     new Message.AppendEntryReply(node.term(), 0, false, false, 0, 0, EntryId.NONE, node.diskFull));
@@ -388,7 +383,7 @@ public final class Raft {
         }
     }
 
-    /** Whether leaders get no answer. */
+    /** Whether this rejoining node must still ignore leaders. */
     private boolean isSilent() {
         return rejoining != null && rejoining.isSilent();
     }
@@ -427,7 +422,7 @@ public final class Raft {
             if (role instanceof Follower follower) {
                 follower.resetElectionTimer();
             } else {
-                // Was asking for pre-votes: whoever stands or leads has voted for itself.
+                // This node was in a pre-vote, because a real candidate or a leader would have voted for itself.
                 role = new Follower(node);
             }
         }
@@ -457,7 +452,7 @@ public final class Raft {
         }
     }
 
-    /** Stands without asking whether it would be elected, as its leader wants to be followed by it (thesis, 3.10). */
+    /** Campaigns without a pre-vote, as the target of a leadership transfer (thesis, 3.10). */
     private void onTimeoutNow(Message.TimeoutNow timeout) {
         adoptTerm(timeout.term());
         node.releases.add(timeout.release(), node.term());
@@ -467,7 +462,6 @@ public final class Raft {
         }
     }
 
-    /** No leader was heard of for long, or an election came to nothing: stands, after a pre-vote. */
     private void onElectionTimeout() {
         node.leader = NO_LEADER;
         voter.forgetLeader();
@@ -489,10 +483,7 @@ public final class Raft {
         }
     }
 
-    /**
-     * Only a voter stands. Not with a stalled disk, on which no vote could be recorded, not before it could serve, not without knowing of earlier votes, and
-     * not on the way out.
-     */
+    /** A node campaigns only if it is a voter, can persist its vote, could serve at once, knows its earlier votes, and is not stopping. */
     private boolean mayStand() {
         return node.configuration().isVoter(node.self())
                 && !node.members.isRemoved()
@@ -514,8 +505,8 @@ public final class Raft {
     }
 
     /**
-     * A peer leads no longer, or so it seems. If it led, nobody is kept from standing, this node not either, and it stands soon
-     * (docs/internals/lease.md, 10). Leases are waited for all the same.
+     * If the peer was the leader, allows pre-votes and campaigns soon (docs/internals/lease.md, 10). This is only a hint that the leader is
+     * gone, so the next one still waits for its lease.
      */
     private void onPeerGone(int peer) {
         if (peer != node.leader || role instanceof Leader) {
@@ -529,7 +520,7 @@ public final class Raft {
         }
     }
 
-    /** Every message carries a term that its sender is really in; a later one ends whatever this node was (paper, 5.1). */
+    /** Becomes a follower if the term is newer (paper, 5.1). It must be the sender's real term, not one proposed in a pre-vote. */
     private void adoptTerm(long term) {
         if (term <= node.term()) {
             return;
@@ -555,14 +546,14 @@ public final class Raft {
         handover.onStepDown();
     }
 
-    /** Leads no more in this term, whose lease is over: readers learn of it before any peer does (docs/internals/lease.md, 6.1). */
+    /** Steps down and releases the lease. Local readers lose the lease before any peer gets the release (docs/internals/lease.md, 6.1). */
     private void resign(Leader leader) {
         Release release = leader.release();
         stepDown(leader);
         node.sendToAll(node.configuration().ids(), new Message.LeaseRelease(node.term(), release));
     }
 
-    /** The leadership of this node, or null. */
+    /** Returns the leader role, or null if this node is not the leader. */
     private Leader leading() {
         return role instanceof Leader leader ? leader : null;
     }
@@ -593,7 +584,7 @@ public final class Raft {
     }
 
     private void onLinkUp(int peer) {
-        // A node that is back says that its earlier life, and all leases of it, are over.
+        // A restarted node announces that all its leases from before the restart have ended.
         if (node.bootRelease != null) {
             node.send(peer, new Message.LeaseRelease(node.term(), node.bootRelease));
         }
@@ -625,9 +616,9 @@ public final class Raft {
     }
 
     /**
-     * This leadership has to end. Those that hear of it need not wait for an election timeout, nor for the lease. Who led in vain keeps
-     * quiet: the next one may not do better, and should not be hurried. With {@code strictLease} old leases run out by the clock
-     * (docs/internals/lease.md, 9).
+     * Steps down, usually with a release, so that peers wait for neither an election timeout nor the lease. A leader that committed nothing
+     * sends none, because its successor may do no better and should not be hurried. With {@code strictLease}, leases always run until they
+     * expire (docs/internals/lease.md, 9).
      */
     private void end(Leader leader, Event.Kind reason) {
         if (reason == Event.Kind.LEASE_RENEWAL_FAILED) {
@@ -642,7 +633,7 @@ public final class Raft {
         }
         if (reason == Event.Kind.COMMITS_NOTHING) {
             node.event(reason, node.self(), node.term());
-            // It would be elected again, and do no better.
+            // Otherwise this node could be elected again, and still commit nothing.
             ((Follower) role).rest(CommitWatch.restNanos(node));
         }
     }
@@ -661,7 +652,6 @@ public final class Raft {
         }
     }
 
-    /** Once this node has caught up, it votes again. */
     private void endRejoining() {
         if (rejoining != null && rejoining.isOver()) {
             rejoining = null;
@@ -685,7 +675,7 @@ public final class Raft {
         }
     }
 
-    /** Any leader in the new half completes a joint configuration, whoever began it. An outgoing leader hands over instead. */
+    /** Any leader in the new half completes a joint configuration, whoever began it. An outgoing leader transfers instead. */
     private void completeChange(Leader leader) {
         Configuration joint = node.configuration();
         if (!joint.isJoint() || handover.isUnderWay() || !new Reconfiguration(node, leader).mayLeaveJoint()) {
@@ -736,7 +726,6 @@ public final class Raft {
         }
     }
 
-    /** To be answered by the leader only. */
     private void onRead(Input.Read read) {
         if (role instanceof Leader leader) {
             leader.read(read.ticket(), read.keyHash());
@@ -745,7 +734,6 @@ public final class Raft {
         }
     }
 
-    /** To be answered here, linearizable, or once an index is committed. */
     private void onReadHere(Input.ReadHere read) {
         if (role instanceof Leader leader && read.index() == Input.ReadHere.NEWEST) {
             leader.read(read.ticket(), read.keyHash());
@@ -754,7 +742,6 @@ public final class Raft {
         }
     }
 
-    /** A follower asks for the commit index; whoever does not lead says so. */
     private void onReadIndex(int from, Message.ReadIndex question) {
         adoptTerm(question.term());
         if (role instanceof Leader leader && question.term() == node.term()) {

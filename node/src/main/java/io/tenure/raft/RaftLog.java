@@ -5,16 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The log as the core sees it: the term of every index (as runs, a few numbers a term), and the entries themselves in a
- * window that ends at the last one. Entries before the window are on disk only; whoever needs one fetches it. Entries up to
- * the <em>base</em> are in no log file any more, only in a snapshot; of them the base's own term is known (paper, 7).
+ * The log in memory: the term of every index, run-length encoded, and a window of the most recent entries. Entries before the window must
+ * be fetched from disk. Entries up to the <em>base</em> have been compacted into a snapshot, and only the base's term is known (paper, 7).
  * Confined to the core's thread.
  */
 public final class RaftLog {
-    /**
-     * Held in memory of entries that no peer needs: should leadership change, the next leader need not read from disk what others
-     * lack.
-     */
+    /** Bytes of entries kept although no peer needs them, so that a new leader can catch followers up without reading the disk. */
     public static final long SPARE_BYTES = 1 << 20;
 
     private long[] runFirstIndex = new long[8];
@@ -28,12 +24,11 @@ public final class RaftLog {
     private long firstInWindow;
     private long windowBytes;
 
-    /** A log that holds every entry since the first. */
     public RaftLog() {
         this(EntryId.NONE);
     }
 
-    /** A log that goes on after {@code base}. */
+    /** Creates an empty log that starts after {@code base}. */
     public RaftLog(EntryId base) {
         this.base = base;
         this.firstInWindow = base.index() + 1;
@@ -49,7 +44,6 @@ public final class RaftLog {
         return firstInWindow + size - 1;
     }
 
-    /** Position of the last entry. */
     public EntryId last() {
         return new EntryId(lastIndex(), term(lastIndex()));
     }
@@ -162,7 +156,7 @@ public final class RaftLog {
         }
     }
 
-    /** The files hold nothing up to {@code newBase} any more, an entry of this log; nor does the window afterwards. */
+    /** Drops the entries up to {@code newBase}, which must be in this log. */
     public void compactTo(EntryId newBase) {
         if (!holds(newBase)) {
             throw new IllegalArgumentException(newBase + " is not in a log of " + base + ".." + last());
@@ -177,7 +171,7 @@ public final class RaftLog {
         base = newBase;
     }
 
-    /** Forgets everything: the log is empty, and goes on after {@code newBase}. */
+    /** Empties the log, which then starts after {@code newBase}. */
     public void reset(EntryId newBase) {
         Arrays.fill(window, null);
         head = 0;

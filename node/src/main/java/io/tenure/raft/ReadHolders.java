@@ -35,7 +35,7 @@ final class ReadHolders {
                 && grants.grant(follower.peer, node.now, follower.stampReceivedNanos());
     }
 
-    /** Up to where the log may be committed, once no earlier leader's lease can be valid. */
+    /** Returns the highest index that read leases allow to commit. Call it only once no earlier leader's lease can be valid. */
     long committable(long majorityIndex) {
         if (!grants.isEmpty()) {
             Configuration newest = node.configuration();

@@ -49,7 +49,7 @@ final class Reconfiguration {
                         Obstacle.Kind.VOTERS_FULL, next.idsOf(member -> member.votes() && !stores.test(member.id())));
     }
 
-    /** Otherwise two leaders could append different changes whose quorums share no node. */
+    /** A change needs a commit in this term and no uncommitted change. Otherwise two leaders could create disjoint quorums. */
     private Obstacle obstacleToAnyChange() {
         if (!leader.hasCommittedOwnEntry()) {
             return Obstacle.of(Obstacle.Kind.NEW_LEADER);

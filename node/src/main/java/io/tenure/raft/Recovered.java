@@ -1,10 +1,10 @@
 package io.tenure.raft;
 
 /**
- * What a node starts from, as its journal recovered it: all of it durable.
+ * The durable state that the journal recovered at boot.
  *
  * @param commitIndex up to here the log is known committed, and already given to the state machine
- * @param time cluster time as it was noted
+ * @param time the persisted cluster time
  * @param committed the configuration at {@code commitIndex}; null if that is the founding one
  * @param cached the newest configuration that the node has heard of, which may be ahead of its log; null if there is none
  */
@@ -15,7 +15,7 @@ public record Recovered(
         TimeReading time,
         Configuration committed,
         Configuration cached) {
-    /** Of a cluster that has its founding members, and in which no key has had a deadline. */
+    /** Creates the state of a cluster that has its founding members and has never had a TTL. */
     public Recovered(HardState hardState, long commitIndex, RaftLog log) {
         this(hardState, commitIndex, log, TimeReading.ZERO, null, null);
     }

@@ -9,42 +9,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A node that has lost its files, or whose operator has it begin anew: it may have voted, promised leases and acknowledged
- * entries, and has forgotten all of it (docs/internals/lease.md, 7.2). While this lasts the node gives no vote and no pre-vote and does
- * not stand; and until every other member has told it its term, it does not answer leaders either. From then on it follows like
- * any other: what it acknowledges and promises counts. It ends when it has caught up with a leader. Why that is sound, as long
- * as those who have forgotten are fewer than half:
+ * Brings back a node that has lost its state, including its votes, lease promises and acknowledged entries (docs/internals/lease.md, 7.2).
+ * Until it has caught up with a leader, it grants no vote or pre-vote and does not campaign. Until every other member has reported its
+ * term, it also ignores leaders. This is safe while fewer than half of the nodes have lost their state:
  *
- * <p><em>Forgotten votes.</em> A candidate's term is durable before it asks for a vote, so whoever got a forgotten vote of term
- * t tells a term of at least t; if it has forgotten as well and was elected, some other of its voters does. Once all others have
- * told theirs, this node's term is that of its latest vote, or later; but for a vote for itself in a term that nobody joined: that
- * candidacy ended with the life that stood, and nobody keeps what that life may have released of the term
- * ({@link Releases#add}). Before, it could acknowledge an entry, or promise a lease, to the leader of a term that its own forgotten
- * vote has ended, and the leader that it elected would know of neither: hence it keeps silent until then. In the term in which
- * it ends nobody gets a vote ({@link HardState#FORGOTTEN_VOTE}), as one may have been given; later terms are free.
+ * <p><em>Lost votes.</em> A candidate persists its term before it requests votes, so the recipient of a lost vote in term t reports at
+ * least t. If that node was elected and has lost its state too, another of its voters does. So once all have reported, this node's term is
+ * at least that of its last vote. The exception is a vote for itself in a term that no other node reached. That candidacy ended with the
+ * old process, and no node keeps a release for such a term ({@link Releases#add}). If this node replied to leaders earlier, it could give
+ * an acknowledgement or promise to a leader that its lost vote had deposed, unknown to the leader that it had elected. It does not vote in
+ * the term in which rejoining ends ({@link HardState#FORGOTTEN_VOTE}), because it may have voted in it before.
  *
- * <p><em>New acknowledgements and promises.</em> They speak of what is durable here now, and of what is kept from now on, in a
- * term that no forgotten vote is later than. That is all that a commit or a lease builds on; whether this node would vote does
- * not matter, as to vote less harms no safety. So leaders count them at once, and a cluster of three with one node down and one
- * that rejoins can commit.
+ * <p><em>New acknowledgements and promises.</em> These describe the node's current state, in a term no older than any lost vote. Commits
+ * and leases need nothing more, and withholding votes is always safe. So leaders count them at once, and a cluster of three can commit with
+ * one node down and one rejoining.
  *
- * <p><em>Forgotten acknowledgements.</em> An entry may be committed only because this node had it, or may be called committed
- * later by a leader that counts on it. This node gives no vote meanwhile, and any majority of the others shares with those who
- * committed the entry a node that still has it; so all leaders hold it. One that has committed an entry of its own term has
- * committed it, too, unless it is of this very term. This node votes again when all that such a leader called committed is
- * durable here, and so is all that it believes of this node: what it sends begins where it believes this log to end, at least.
- * It speaks with full knowledge of what the forgotten life had told it: another incarnation is another connection, which ends
- * the old one, so the answer that ended the silence came after all that the old one carried, and before what this leader has
- * sent since.
+ * <p><em>Lost acknowledgements.</em> An entry may have been committed, or may yet be, only because this node acknowledged it. This node
+ * does not vote, and any majority of the others includes a node that still has the entry, so every leader has it. A leader that has
+ * committed in its own term has also committed that entry, unless it is from the same term. This node votes again once its durable log
+ * reaches both such a leader's commit index and that leader's match index for it, since a leader never sends from below the match index. No
+ * acknowledgement from before the loss can reach the leader later: the new incarnation's connection closed the old one before the leader
+ * reported its term.
  *
- * <p><em>Forgotten promises.</em> No vote is given until the longest lease that any member may ask for would be over, counted
- * from boot on this node's clock: the promise was made before that.
+ * <p><em>Lost promises.</em> These were made before boot. So the node does not vote until the longest lease that any member may request has
+ * passed since boot.
  *
- * <p><em>Changed members.</em> The node may have voted for a member that its settings and its log do not list. So each answer reports the
- * configurations in force, and the members are all voters and learners of the newest that any peer has reported. Whoever
- * committed a later one needed a majority of those, so one of them reports it.
+ * <p><em>Changed members.</em> The node may have voted for a member that its settings and its log do not list. So each reply reports the
+ * configurations in force, and the node waits for all voters and learners of the newest. Committing a later configuration needed a majority
+ * of those, so one of them would report it.
  *
- * <p>A restart in between begins anew; what was promised meanwhile is shorter. Confined to the core's thread.
+ * <p>A restart repeats the procedure, whose wait also covers the promises made meanwhile. Confined to the core's thread.
  */
 final class Rejoining {
     private static final long NOT_CAUGHT_UP = Long.MAX_VALUE;
@@ -60,11 +54,11 @@ final class Rejoining {
 
     private List<Integer> awaited = List.of();
     private boolean isSilent = true;
-    /** What this life asks for; an answer to a former one, which may still be under way, tells nothing of what that one did. */
+    /** The term in this boot's requests. It filters out delayed replies to an earlier boot, which may predate that boot's votes. */
     private final long questionTerm;
 
     private long askDueNanos;
-    /** Durable up to here, this node has caught up with the leader of {@link #caughtUpTerm}. */
+    /** The index that must be durable for this node to have caught up with the leader of {@link #caughtUpTerm}. */
     private long caughtUpIndex = NOT_CAUGHT_UP;
 
     private long caughtUpTerm;
@@ -79,25 +73,24 @@ final class Rejoining {
         askDueNanos = node.now;
     }
 
-    /** Whether leaders get no answer yet: someone has not told its term since this boot. */
+    /** Whether this node still ignores leaders, because a member has not reported its term since this boot. */
     boolean isSilent() {
         return isSilent;
     }
 
-    /** The members that have yet to answer, once any has. */
+    /** Returns the members that have yet to reply. It is empty before the first reply. */
     List<Integer> awaited() {
         return awaited;
     }
 
-    /** When to call {@link #onTick}. */
     long wakeAtNanos() {
         return asks() ? askDueNanos : Long.MAX_VALUE;
     }
 
     /**
-     * Asks the peers for their terms, again and again, as the members may change: any answer to a pre-vote tells it. With an empty log it is not taken for one who
-     * stands, to whom others would give way. It goes on while there is no leader: there may never have been one, and then the others
-     * wait to hear that this node knows of no data ({@link Bootstrap}).
+     * Asks the peers for their terms with a pre-vote, repeatedly, because the members may change. The request claims an empty log, so that
+     * real candidates do not yield to it. It continues while there is no leader, because in a new cluster the others wait to hear that this
+     * node is empty ({@link Bootstrap}).
      */
     void onTick() {
         if (asks() && node.now - askDueNanos >= 0) {
@@ -116,7 +109,7 @@ final class Rejoining {
         return isSilent() || node.leader == NodeState.NO_LEADER;
     }
 
-    /** A peer has answered, with its real term, which this node has adopted if it is later. */
+    /** Records a peer's reply. The caller has already adopted the peer's term if it is newer. */
     void onAnswer(int peer, Message.RequestVoteReply reply) {
         if (!isSilent || reply.requestTerm() != questionTerm) {
             return;
@@ -148,10 +141,9 @@ final class Rejoining {
     }
 
     /**
-     * A message of the leader of this term has been taken in, one that tells what is committed, not only what followers may read.
+     * Sets the index to catch up to, after an AppendEntry that carried the leader's actual commit index in its echo.
      *
-     * @param verifiedIndex up to here this log is the leader's; at least up to the end of the message
-     * @param committed the leader's commit index then
+     * @param verifiedIndex the last index known to match the leader's log, which is at least the end of the message
      */
     void onAppendEntry(long verifiedIndex, long committed) {
         if (isSilent() || node.now - promisesEndNanos < 0) {
@@ -165,7 +157,7 @@ final class Rejoining {
         }
     }
 
-    /** Whether all that was missing is on this node's disk. */
+    /** Whether this node has caught up durably, and may vote again. */
     boolean isOver() {
         return caughtUpTerm == node.term() && node.durability.durableIndex() >= caughtUpIndex;
     }

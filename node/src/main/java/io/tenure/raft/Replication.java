@@ -4,7 +4,7 @@ import io.tenure.raft.lease.LeaderLease;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** What a leader sends to its followers, each as its {@link Progress} allows: entries, pieces of a snapshot, heartbeats. */
+/** Sends entries, snapshot chunks and heartbeats to each follower, as its {@link Progress} allows. */
 final class Replication {
     private final NodeState node;
     private final Parameters parameters;
@@ -14,13 +14,13 @@ final class Replication {
     private final BooleanSupplier vouches;
     private boolean asksForPromises;
 
-    /** The entries that were sent last from the log, and where they stand: followers that keep up are sent the same. */
+    /** Caches the last batch, because all up-to-date followers are sent the same one. */
     private List<Entry> lastEntries = List.of();
 
     private long lastEntriesFrom;
     private long lastEntriesLogEnd;
 
-    /** Makes it; {@code vouches} tells whether all that clients were told so far is at or below the commit index. */
+    /** {@code vouches} returns whether the commit index is known to cover every write that any client has seen. */
     Replication(NodeState node, LeaderLease lease, ReadHolders holders, FullDisks disks, BooleanSupplier vouches) {
         this.disks = disks;
         this.holders = holders;
@@ -30,19 +30,18 @@ final class Replication {
         this.lease = lease;
     }
 
-    /** The term is open: from now on every message asks for a lease promise. */
+    /** Makes every later message request a lease promise. Called when the term's NO-OP is appended. */
     void askForPromises() {
         asksForPromises = true;
     }
 
-    /** Sends to the follower now, entries if there are any. */
+    /** Sends the follower entries if it can, and otherwise a heartbeat. */
     void beat(Progress follower) {
         if (!replicate(follower)) {
             sendAppendEntry(follower, prevIndexOf(follower), List.of());
         }
     }
 
-    /** Entries that only the disk held, for a follower that lags. */
     void onFetched(Progress follower, long firstIndex, List<Entry> entries) {
         List<Entry> held = heldOf(firstIndex, entries);
         if (follower.onFetched(firstIndex, !held.isEmpty())) {
@@ -50,7 +49,6 @@ final class Replication {
         }
     }
 
-    /** Sends a piece of the snapshot. */
     void send(Progress follower, SnapshotChunk chunk) {
         long leaseMillis = askedLeaseMillis();
         node.send(
@@ -64,7 +62,7 @@ final class Replication {
                         node.time.reading().millis()));
     }
 
-    /** Sends what the follower lacks, as far as its window allows; whether anything was sent. */
+    /** Sends what the follower lacks, as far as its window allows. Returns whether anything was sent. */
     boolean replicate(Progress follower) {
         sendSnapshot(follower);
         if (follower.isDiskFull()) {
@@ -74,7 +72,7 @@ final class Replication {
         while (follower.nextIndex() <= node.log.lastIndex() && follower.maySend()) {
             if (follower.nextIndex() < node.log.firstInWindow()) {
                 if (follower.isProbing()) {
-                    send(follower, List.of()); // nothing is read from disk for a follower that may be gone
+                    send(follower, List.of()); // Do not read the disk for a follower that may be down.
                     return true;
                 }
                 follower.onFetch(follower.nextIndex());
@@ -88,7 +86,7 @@ final class Replication {
         return sent;
     }
 
-    /** A leader only ever appends to its log, so the same place and the same end mean the same entries. */
+    /** A leader only appends, so the cached batch is valid while its first index and the end of the log are unchanged. */
     private List<Entry> entriesFrom(long index) {
         if (index != lastEntriesFrom || node.log.lastIndex() != lastEntriesLogEnd) {
             lastEntries = node.log.entries(index, parameters.batchBytesMax(), Parameters.BATCH_ENTRIES_MAX);
@@ -98,7 +96,7 @@ final class Replication {
         return lastEntries;
     }
 
-    /** All that a follower takes while its disk is full; whether anything was sent. */
+    /** Sends only the entries that may use a full follower's disk reserve. Returns whether anything was sent. */
     private boolean replicateToFullDisk(Progress follower) {
         long first = follower.nextIndex();
         boolean inWindow = first >= node.log.firstInWindow() && first <= node.log.lastIndex();
@@ -151,7 +149,9 @@ final class Replication {
                         follower.isDiskFull() && !entries.isEmpty()));
     }
 
-    /** Null unless this leader holds its lease. A follower that takes a message with a grant has all that is committed. */
+    /**
+     * Returns null without a leader lease. Only a message that reaches the log's end grants a read lease, so the holder lacks no commit.
+     */
     private Message.Echo echoFor(Progress follower, long lastIndex) {
         if (follower.stamp() == 0 || !vouches.getAsBoolean()) {
             return null;
@@ -160,19 +160,19 @@ final class Replication {
         return new Message.Echo(follower.stamp(), node.commitIndex(), grants);
     }
 
-    /** No promise is asked for before the term is open, and none while leadership is on its way to another node. */
+    /** No promise is requested before the term's NO-OP, or after the lease was given up for a transfer. */
     private long askedLeaseMillis() {
         return asksForPromises && !lease.isSuspended() ? node.timing().leaseMillis() : 0;
     }
 
-    /** Where the follower's log may meet this one; the base, if it is further behind than this log reaches. */
+    /** Returns the index before the follower's next entry, or the log's base if that index has been compacted. */
     private long prevIndexOf(Progress follower) {
         return Math.max(follower.nextIndex() - 1, node.log.base().index());
     }
 
     /**
-     * Those that this log still holds, as many as a message may carry: the fetch may be an earlier leadership's, and its tail
-     * have been replaced since.
+     * Returns the fetched entries that are still in the log, up to one batch. The fetch may have begun in an earlier term, and the log may
+     * have been truncated since.
      */
     private List<Entry> heldOf(long firstIndex, List<Entry> entries) {
         int most = Math.min(entries.size(), Parameters.BATCH_ENTRIES_MAX);

@@ -1,9 +1,9 @@
 package io.tenure.raft;
 
-/** What a node knows only as long as it has a role; it ends with the role. */
+/** The state of a role, which is discarded when the role changes. */
 interface RoleState {
     Role role();
 
-    /** When this role has something to do though nothing arrives. */
+    /** Returns when this role's next timer is due. */
     long wakeAtNanos();
 }

@@ -4,18 +4,18 @@ import io.tenure.raft.lease.LeaderLease;
 import java.util.Arrays;
 
 /**
- * How long each follower takes to answer, on the leader's own clock: from sending a message to the answer that echoes its
- * number, whatever lay between them. The newest samples of each, thinned out so that they span some seconds under load, too.
+ * The round-trip time to each follower, from sending a message to receiving its reply, including all queueing. Samples are spaced out, so
+ * that they cover several seconds even under load.
  */
 final class RoundTrips {
-    /** What {@link #p99Nanos} is while too little is known. */
+    /** Returned by {@link #p99Nanos} while there are too few samples. */
     static final long UNKNOWN = -1;
 
     private static final int SAMPLES_MAX = 256;
     private static final int SAMPLES_MIN = 8;
     private static final long SPACING_NANOS = 20 * Timing.NANOS_PER_MILLI;
 
-    /** Before the newest sample. Slow answers make for rare heartbeats, so by their number alone they would count for minutes. */
+    /** Samples this much older than the newest are ignored. Slow replies make heartbeats rare, so they would otherwise last minutes. */
     private static final long AGE_NANOS_MAX = 16_000 * Timing.NANOS_PER_MILLI;
 
     private long[][] samples;
@@ -48,10 +48,7 @@ final class RoundTrips {
         answeredNanos = next.answeredNanos;
     }
 
-    /**
-     * The member has answered at {@code now} what was sent at {@code sentNanos}. Answers that come together were held up together,
-     * by one pause: the last of them tells how long it takes without.
-     */
+    /** Records a round trip. Replies that arrive together were delayed by the same pause, so only the shortest of them counts. */
     void onAnswer(int slot, long now, long sentNanos) {
         if (count[slot] > 0 && sentNanos - sampledNanos[slot] < SPACING_NANOS) {
             return;
@@ -67,17 +64,17 @@ final class RoundTrips {
         samples[slot][placeOf(slot, 0)] = now - sentNanos;
     }
 
-    /** When the newest message was sent that was sampled for this member, or {@link LeaderLease#NEVER}. */
+    /** Returns the send time of the member's newest sample, or {@link LeaderLease#NEVER}. */
     long lastSampledNanos(int slot) {
         return count[slot] == 0 ? LeaderLease.NEVER : sampledNanos[slot];
     }
 
-    /** Where the sample lies after which so many have come. */
+    /** Returns the position in the ring buffer of the sample that has {@code newer} samples after it. */
     private int placeOf(int slot, int newer) {
         return Math.floorMod(count[slot] - 1 - newer, SAMPLES_MAX);
     }
 
-    /** The round trip that 99 of 100 don't exceed, or {@link #UNKNOWN}. */
+    /** Returns the 99th percentile of the member's recent round trips, or {@link #UNKNOWN}. */
     long p99Nanos(int slot) {
         if (count[slot] < SAMPLES_MIN) {
             return UNKNOWN;
@@ -94,7 +91,7 @@ final class RoundTrips {
         return sorted[(sorted.length * 99 + 99) / 100 - 1];
     }
 
-    /** The longest that any of the members needs, or {@link #UNKNOWN} if none is known. */
+    /** Returns the highest p99 of all members, or {@link #UNKNOWN}. */
     long longestNanos() {
         long longest = UNKNOWN;
         for (int slot = 0; slot < count.length; slot++) {

@@ -2,9 +2,7 @@ package io.tenure.raft;
 
 import java.util.Arrays;
 
-/**
- * A piece of a snapshot's file, byte for byte. Immutable by agreement: nobody changes the bytes.
- */
+/** A byte range of a snapshot file. Callers must not change the bytes. */
 public final class SnapshotChunk {
     private final EntryId last;
     private final long totalBytes;
@@ -14,10 +12,10 @@ public final class SnapshotChunk {
     /**
      * Makes a chunk.
      *
-     * @param last position of the last entry that the snapshot includes: its name
+     * @param last position of the last entry that the snapshot includes, which identifies it
      * @param totalBytes size of the whole file
-     * @param offset where in the file the piece begins
-     * @param bytes the piece; not copied
+     * @param offset where in the file the chunk begins
+     * @param bytes the data, which is not copied
      */
     public SnapshotChunk(EntryId last, long totalBytes, long offset, byte[] bytes) {
         this.last = last;
@@ -26,22 +24,18 @@ public final class SnapshotChunk {
         this.bytes = bytes;
     }
 
-    /** Position of the last entry that the snapshot includes. */
     public EntryId last() {
         return last;
     }
 
-    /** Size of the whole file. */
     public long totalBytes() {
         return totalBytes;
     }
 
-    /** Where in the file the piece begins. */
     public long offset() {
         return offset;
     }
 
-    /** The piece. */
     public byte[] bytes() {
         return bytes;
     }

@@ -1,18 +1,17 @@
 package io.tenure.raft;
 
 /**
- * How a leader sends its snapshot to one follower (paper, 7): some pieces ahead of what the follower has stored, as a round trip for
- * each would take hours between regions; no faster than the limit; from where the follower says it stands. Until it has said so, and
- * whenever it stores nothing more for long, a single piece goes.
+ * Sends a snapshot to one follower (paper, 7), at a limited rate, from the offset that the follower requests. Chunks are pipelined, because
+ * a round trip for each would take hours between regions. Only one is in flight at the start and after a timeout.
  */
 final class SnapshotSending {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    /** So few that heartbeats which wait behind them on a slow line are not late. */
+    /** Small enough that heartbeats queued behind the chunks on a slow link arrive in time. */
     static final int CHUNKS_AHEAD_MAX = 8;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** So much lost time is made up for: on a busy machine every other piece is late. */
+    /** The rate limiter makes up for delays of up to this length, because many chunks are late on a busy machine. */
     private static final long LATE_NANOS_MAX = 50_000_000;
 
     private final long bytesPerSecondMax;
@@ -20,29 +19,25 @@ final class SnapshotSending {
     private final long leastIndex;
     private EntryId last = EntryId.NONE;
     private long totalBytes;
-    /** Up to here the follower has stored it. */
+    /** The number of bytes that the follower has stored. */
     private long stored;
-    /** The next piece begins here. */
+    /** The file offset of the next chunk. */
     private long offset;
 
-    /** Largest piece that was asked for. */
+    /** The chunk size of the last disk read. */
     private long chunkBytes;
 
     private boolean fetching;
-    /** Whether the follower has stored something since a piece was sent again. */
+    /** Whether the follower has made progress since the start or the last timeout. */
     private boolean isMoving;
-    /** When something was sent, or stored there, for the last time. */
+    /** When a chunk was last sent or acknowledged. */
     private long movedNanos;
 
     private long nextNanos;
-    /** When the last piece was due: what timer and disk take beyond that counts towards the limit. */
+    /** When the last chunk was due. The next is scheduled from this time, so that timer and disk delays do not lower the rate. */
     private long askedNanos;
 
-    /**
-     * Begins to send one.
-     *
-     * @param leastIndex for a follower whose data have outgrown its memory: from here on they fit again; 0 if any snapshot will do
-     */
+    /** {@code leastIndex} is the index from which the data fits into the follower's memory again, or 0 if any snapshot will do. */
     SnapshotSending(Parameters parameters, Timing timing, long now, long leastIndex) {
         this.leastIndex = leastIndex;
         this.bytesPerSecondMax = parameters.snapshotBytesPerSecondMax();
@@ -50,12 +45,12 @@ final class SnapshotSending {
         this.nextNanos = now;
     }
 
-    /** Whether it goes to a follower whose data have outgrown its memory. */
+    /** Whether the snapshot is for a follower that is out of memory. */
     boolean makesRoom() {
         return leastIndex > 0;
     }
 
-    /** The snapshot's piece to read now; null if it is not time for one. */
+    /** Returns the request to read the next chunk, or null if none is due. */
     Output.SnapshotFetch fetch(long now, int peer, int batchBytesMax) {
         if (fetching || now - dueNanos() < 0) {
             return null;
@@ -71,12 +66,12 @@ final class SnapshotSending {
         return new Output.SnapshotFetch(peer, last, offset, bytesMax, leastIndex);
     }
 
-    /** When the next piece is due; {@code never} while one is being read. */
+    /** When the next chunk is due; {@code never} while one is being read. */
     long dueNanos(long never) {
         return fetching ? never : dueNanos();
     }
 
-    /** The disk has the piece, which leaves now; false if it could not be had, or is not wanted. */
+    /** Records a chunk that was read from disk. Returns whether to send it, which is false if it is missing or no longer needed. */
     boolean onFetched(long now, SnapshotChunk chunk) {
         if (!fetching) {
             return false;
@@ -97,7 +92,7 @@ final class SnapshotSending {
         return true;
     }
 
-    /** The follower has stored a piece, or wants another one: it may have begun before, or have found damage. */
+    /** Records the offset that the follower wants next. It jumps if the follower resumes an earlier transfer or finds corruption. */
     void onWanted(long now, EntryId of, long wantedOffset) {
         if (!of.equals(last) || wantedOffset > totalBytes || wantedOffset == stored) {
             return;
@@ -108,7 +103,6 @@ final class SnapshotSending {
         movedNanos = now;
     }
 
-    /** How much of it the follower has stored. */
     long storedBytes() {
         return stored;
     }
@@ -117,12 +111,12 @@ final class SnapshotSending {
         return totalBytes;
     }
 
-    /** Whether all of it has been sent, and pieces do arrive: the follower has yet to look through it and put it in its place. */
+    /** Whether all chunks have been sent and some were acknowledged. The follower must still verify and install the snapshot. */
     boolean isSent() {
         return stored > 0 && offset == totalBytes;
     }
 
-    /** With all of it under way, or too much, the follower is to be heard of first. */
+    /** Whether another chunk may be sent without waiting for an acknowledgement. */
     private boolean mayGoOn() {
         long aheadMax = isMoving ? CHUNKS_AHEAD_MAX * chunkBytes : 1;
         return last.equals(EntryId.NONE) || (offset < totalBytes && offset - stored < aheadMax);

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * How a follower learns how new its data are, without a time on the wire (docs/internals/lease.md, 8.4). It puts a number on what it
- * sends to its leader, and remembers when. A leader that holds its lease and has committed in its term echoes the newest number
- * that it has, with its commit index: all that any client was told before the sending is at or below that index. The age of the
- * data counts from that sending, never from the receipt of the echo, which may have been on its way for any time.
+ * Lets a follower bound the staleness of its data without synchronized clocks (docs/internals/lease.md, 8.4). It puts a number, the stamp,
+ * on each reply and remembers the send time. A leader that holds its lease and has committed in its term echoes the latest stamp with its
+ * commit index. That index covers every write that any client saw before the send time. Staleness counts from the send time, because the
+ * echo may have been delayed for any time.
  *
- * <p>Numbers begin at random, so that an echo of what an earlier life of this node sent is not taken for one of this life's.
+ * <p>Stamps start at a random value, so that echoes of stamps from before a restart are not accepted.
  */
 final class Stamps {
-    /** What is sent within this time shares a number, and counts from the first. */
+    /** Replies sent within this interval share a stamp, and the send time of the first. */
     private static final long SPAN_NANOS = Timing.NANOS_PER_MILLI;
 
     static final int SLOTS = 8192;
@@ -30,7 +30,7 @@ final class Stamps {
         this.random = random;
     }
 
-    /** Number for what is sent now. */
+    /** Returns the stamp for a reply that is sent now. */
     long next(long now) {
         if (sentNanos == null) {
             sentNanos = new long[SLOTS];
@@ -44,33 +44,28 @@ final class Stamps {
         return last;
     }
 
-    /** A leader has seen a number of this node, and then had committed that much. */
     void onEcho(Message.Echo echo, long appliedIndex) {
         if (isRemembered(echo.stamp())) {
             onConfirmed(sentNanos(echo.stamp()), echo.commitIndex(), appliedIndex);
         }
     }
 
-    /** Whether this life has sent the number, and its slot has not been used again. */
+    /** Whether the stamp was issued since boot, and its send time has not been overwritten. */
     boolean isRemembered(long stamp) {
         return sentNanos != null && stamp >= first && stamp <= last && last - stamp < SLOTS;
     }
 
-    /** When a number that {@link #isRemembered} was first sent. */
+    /** When a stamp that {@link #isRemembered} was first sent. */
     long sentNanos(long stamp) {
         return sentNanos[slot(stamp)];
     }
 
-    /** The latest number, or 0. */
+    /** The latest stamp, or 0. */
     long last() {
         return last;
     }
 
-    /**
-     * All that clients were told before {@code sinceNanos} is at or below {@code index}.
-     *
-     * @param appliedIndex what readers here see at least
-     */
+    /** Records that {@code index} covers every write that any client saw before {@code sinceNanos}. */
     void onConfirmed(long sinceNanos, long index, long appliedIndex) {
         Freshness.Confirmed newest = confirmed.peekLast();
         if (newest != null && sinceNanos - newest.sinceNanos() <= 0) {
@@ -87,7 +82,6 @@ final class Stamps {
         freshness = new Freshness(List.copyOf(confirmed));
     }
 
-    /** How new the data are; null if nothing is known. */
     Freshness freshness() {
         return freshness;
     }

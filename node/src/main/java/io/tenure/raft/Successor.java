@@ -1,9 +1,9 @@
 package io.tenure.raft;
 
 /**
- * A follower as one that could lead, in the eyes of its leader.
+ * A possible target of a leadership transfer.
  *
- * @param isFit whether it has answered of late, has room on its disk, and lacks nothing that must be read from disk
- * @param matchIndex up to here it has the leader's log on its disk
+ * @param isFit whether it has responded recently, has free disk space, and needs no entries from the leader's disk
+ * @param matchIndex the last index of the leader's log that is durable on it
  */
 public record Successor(int node, boolean isFit, long matchIndex) {}

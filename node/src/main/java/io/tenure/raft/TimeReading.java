@@ -1,19 +1,18 @@
 package io.tenure.raft;
 
 /**
- * Cluster time at some moment (docs/internals/lease.md, 14). To count on from it, however much later, brings no deadline early that is in a log
- * which ends in {@code term}.
+ * A reading of cluster time (docs/internals/lease.md, 14). With a log that ends in {@code term}, resuming from this reading at any later
+ * moment expires no key early.
  *
- * @param term whose leader has counted so far at least; -1 if that is not known
+ * @param term the term whose leader has counted at least this far, or -1 if unknown
  */
 public record TimeReading(long term, long millis) {
-    /** Where time begins. */
     public static final TimeReading ZERO = new TimeReading(-1, 0);
 
-    /** Beyond what any cluster counts, and far from overflowing. */
+    /** Higher than any real cluster time, and far from overflowing. */
     public static final long MILLIS_MAX = 1L << 56;
 
-    /** Zero is true of every term. */
+    /** A reading of zero is valid in every term, so it records none. */
     public static TimeReading of(long term, long millis) {
         return millis == 0 ? ZERO : new TimeReading(term, millis);
     }

@@ -1,23 +1,23 @@
 package io.tenure.raft;
 
 /**
- * How often a leader beats, how long a lease it asks for, and how long a follower waits for it.
+ * The heartbeat interval, the lease length and the range of election timeouts.
  *
  * @param heartbeatNanos interval of heartbeats, kept under load as well
- * @param leaseMillis L: the promise asked of voters (docs/internals/lease.md, 2)
- * @param electionTimeoutMinNanos smallest election timeout; each one is drawn anew from min..max (paper, 5.2)
+ * @param leaseMillis the length of the promise that a leader requests from voters (docs/internals/lease.md, 2)
+ * @param electionTimeoutMinNanos smallest election timeout; each one is drawn at random from min..max (paper, 5.2)
  */
 public record Timing(
         long heartbeatNanos, long leaseMillis, long electionTimeoutMinNanos, long electionTimeoutMaxNanos) {
     static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** Longer round trips are not waited for: with them leases would last more than 4 s. */
+    /** Caps the planned round trip, so that a lease lasts at most 4 s. */
     static final long ROUND_TRIP_NANOS_MAX = 1000 * NANOS_PER_MILLI;
 
     private static final long HEARTBEAT_NANOS_MIN = 25 * NANOS_PER_MILLI;
     private static final long HEARTBEAT_NANOS_MAX = 500 * NANOS_PER_MILLI;
 
-    /** What fits a round trip (docs/internals/lease.md, 11); election timeouts spread by half, and by two round trips at least. */
+    /** Derives the timing from a round-trip time (docs/internals/lease.md, 11). Election timeouts vary by at least two round trips. */
     static Timing fitting(long roundTripNanos) {
         long heartbeat = Math.max(HEARTBEAT_NANOS_MIN, Math.min(HEARTBEAT_NANOS_MAX, roundTripNanos / 2));
         long lease = millisRoundedUp(4 * heartbeat + 2 * roundTripNanos);
@@ -26,7 +26,7 @@ public record Timing(
         return new Timing(heartbeat, lease, electionMin, electionMax);
     }
 
-    /** The round trip whose fitting lease is that long: what a leader plans for, as its followers see it. */
+    /** The inverse of {@link #fitting}. Followers use it to derive the leader's planned round trip from its lease length. */
     static long roundTripNanosOf(long leaseMillis) {
         long lease = leaseMillis * NANOS_PER_MILLI;
         if (lease <= 8 * HEARTBEAT_NANOS_MIN) {

@@ -2,17 +2,16 @@ package io.tenure.raft;
 
 import java.util.ArrayDeque;
 
-/** How much is committed and not applied here yet: while a snapshot is loaded that can be all that has come since. */
+/** Counts the memory of entries that are committed but not yet applied. They accumulate while a snapshot is loaded. */
 final class Unapplied {
     private record Commit(long index, long bytes) {}
 
     private final ArrayDeque<Commit> commits = new ArrayDeque<>();
-    /** All that was ever committed here, and of that what is applied. */
+    /** A running total since boot, as is {@link #appliedBytes}. */
     private long committedBytes;
 
     private long appliedBytes;
 
-    /** The commit index has gone up to {@code index}. */
     void onCommit(long index, long bytes) {
         committedBytes += bytes;
         commits.add(new Commit(index, committedBytes));
@@ -24,13 +23,12 @@ final class Unapplied {
         }
     }
 
-    /** A snapshot has taken the place of all that was committed. */
+    /** Counts all entries as applied, because an installed snapshot includes them. */
     void clear() {
         commits.clear();
         appliedBytes = committedBytes;
     }
 
-    /** What the entries take of memory. */
     long bytes() {
         return committedBytes - appliedBytes;
     }

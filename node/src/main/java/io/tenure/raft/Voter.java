@@ -4,11 +4,11 @@ import io.tenure.raft.lease.OldLease;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What this node answers those that stand for election (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
+/** Replies to vote and pre-vote requests (paper, 5.2 and 5.4.1; docs/internals/lease.md, 4 and 10). */
 final class Voter {
     private final NodeState node;
     private final Bootstrap bootstrap;
-    /** Whether there is no reason to think that the leader which was heard last is gone. */
+    /** Whether a leader has made contact and is not suspected to be gone. */
     private boolean hasHeard;
 
     private long lastHeardNanos;
@@ -18,19 +18,17 @@ final class Voter {
         this.bootstrap = new Bootstrap(node.parameters, node.log);
     }
 
-    /** What the first election of a cluster waits for. */
     Bootstrap bootstrap() {
         return bootstrap;
     }
 
-    /** The leader of this term was heard of. */
     void onLeaderHeard() {
         hasHeard = true;
         lastHeardNanos = node.now;
         node.quickElection.end();
     }
 
-    /** The leader seems to be gone: nobody is kept from standing for its sake. */
+    /** Stops rejecting pre-votes on behalf of a leader that seems to be gone. */
     void forgetLeader() {
         hasHeard = false;
     }
@@ -59,17 +57,16 @@ final class Voter {
     }
 
     /**
-     * Of two nodes that ask each other at the same time one gives way, though a pre-vote changes nothing else: or both would stand and
-     * split the votes, which across regions costs an election of two more round trips.
+     * Breaks the tie between two simultaneous pre-votes. Otherwise both nodes would campaign and split the vote, which costs two more round
+     * trips between regions.
      */
     boolean givesWayTo(int from, Message.RequestVote request) {
         return from < node.self() || !node.log.last().isAtLeastAsUpToDateAs(request.last());
     }
 
     /**
-     * Gives this term's vote, or not. Either way the answer says what this voter still owes earlier leaders (docs/internals/lease.md, 4).
-     *
-     * @return whether it was given
+     * Replies to a vote request, and returns whether the vote was granted. Either way, the reply lists this node's unexpired lease promises
+     * (docs/internals/lease.md, 4).
      */
     boolean answer(int from, Message.RequestVote request) {
         noteEmpty(from, request);
@@ -92,7 +89,7 @@ final class Voter {
         return granted;
     }
 
-    /** Whoever would vote for an empty log has an empty one. */
+    /** A node that grants a pre-vote to an empty log must have an empty log itself. */
     void onPreVoteReply(int from, Message.RequestVoteReply reply) {
         if (reply.granted() && node.log.last().equals(EntryId.NONE)) {
             bootstrap.onEmpty(from);

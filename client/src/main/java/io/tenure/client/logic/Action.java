@@ -3,8 +3,8 @@ package io.tenure.client.logic;
 import io.tenure.protocol.proto.ClientRequest;
 
 /**
- * Everything the request logic asks the world to do. A connection is named by a number that is never used again, so
- * that news of an old one can't be taken for news of its successor.
+ * An effect that the request logic asks its driver to perform. Connection numbers are never reused, so an event of an old connection cannot
+ * be mistaken for one of its successor.
  */
 public sealed interface Action {
     /**
@@ -19,9 +19,9 @@ public sealed interface Action {
     /** Send on an open connection: in order, each at most once. If it can't be sent, the connection must break. */
     record Send(int connection, ClientRequest request) implements Action {}
 
-    /** Drop the connection, whether it is open or still opening. No further news of it is needed. */
+    /** Close the connection, whether it is open or still opening. Its later events need not be reported. */
     record Close(int connection) implements Action {}
 
-    /** An operation has its outcome; it comes once for each. */
+    /** Report an operation's result. Each operation gets exactly one. */
     record Complete(long operation, Result result) implements Action {}
 }

@@ -1,6 +1,6 @@
 package io.tenure.client.logic;
 
-/** An operation, sent once. */
+/** One transmission of an operation to one node. */
 final class Attempt {
     private final long requestId;
     private final Operation operation;

@@ -2,7 +2,7 @@ package io.tenure.client.logic;
 
 import java.util.random.RandomGenerator;
 
-/** Waits that double and are spread, so that clients that failed together don't come back together. */
+/** Exponential backoff with jitter, so that clients that failed together do not retry together. */
 final class Backoff {
     private final RandomGenerator random;
     private final long firstNanos;
@@ -14,7 +14,7 @@ final class Backoff {
         this.lastNanos = Math.max(firstNanos, lastNanos);
     }
 
-    /** The wait after so many failures in a row, from 1: between half and the whole of the doubled time. */
+    /** Returns the delay after this many consecutive failures, counted from 1. Jitter shortens it by up to half. */
     long nanos(int failures) {
         long doubled = firstNanos << Math.min(failures - 1, 16);
         long wait = Math.min(doubled, lastNanos);

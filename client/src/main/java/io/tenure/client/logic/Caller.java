@@ -1,12 +1,12 @@
 package io.tenure.client.logic;
 
-/** Who waits for a write, and may stop to. */
+/** The caller of a write, which may stop waiting for it. */
 @FunctionalInterface
 public interface Caller {
     /**
-     * The write goes by that name from now on, and is about to be sent under it for the first time.
+     * Receives a request ID just before the write is first sent with it.
      *
-     * @return whether it may be; if not, nothing under this name is ever sent
+     * @return false if the caller has stopped waiting, in which case nothing is ever sent with this ID
      */
     boolean named(WriteId writeId);
 }

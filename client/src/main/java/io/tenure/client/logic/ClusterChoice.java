@@ -20,7 +20,7 @@ final class ClusterChoice {
     private ClusterIdentity pinned;
     /** Null until the cluster is chosen. */
     private ClusterIdentity chosen;
-    /** Until then: the identity that was stated last, or null. */
+    /** The identity that a node reported last before the cluster was chosen, or null. */
     private ClusterIdentity lastStated;
 
     private boolean surveys;
@@ -44,7 +44,7 @@ final class ClusterChoice {
         surveys = true;
     }
 
-    /** An earlier choice stays, and is only completed. */
+    /** Chooses the cluster. After the first call, it only fills in unknown parts of the chosen identity. */
     void choose(long now, ClusterIdentity cluster) {
         if (chosen != null) {
             chosen = chosen.matches(cluster) ? chosen.completedBy(cluster) : chosen;

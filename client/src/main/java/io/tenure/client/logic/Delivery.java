@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Brings operations to nodes, again and again: connections, time-outs, back-offs. What answers mean is not known here. */
+/** Sends operations to nodes and retries them, with connections, timeouts and backoff. {@link RequestLogic} interprets the replies. */
 final class Delivery {
     private static final long RETRY_FIRST_NANOS = 5_000_000;
     private static final long RETRY_LAST_NANOS = 250_000_000;
@@ -31,7 +31,7 @@ final class Delivery {
     private final Backoff retry;
     private final Backoff reconnect;
     private final Timers timers = new Timers();
-    /** Operations that wait for a leader, first come first. */
+    /** Operations that wait for a leader, oldest first. */
     private final Set<Operation> ready = new LinkedHashSet<>();
     /** Reads that any node may answer. */
     private final Set<Operation> readyHere = new LinkedHashSet<>();
@@ -46,7 +46,7 @@ final class Delivery {
     private long lastOperation;
     private long lastRequest;
     private int lastConnection;
-    /** The request for a session that is under way, or null. */
+    /** The pending request to open a session, or null. */
     private Operation opening;
 
     Delivery(long attemptTimeoutNanos, List<String> addresses, RandomGenerator random) {
@@ -62,26 +62,24 @@ final class Delivery {
         reconnect = new Backoff(random, RECONNECT_FIRST_NANOS, RECONNECT_LAST_NANOS);
     }
 
-    // ------------------------------------------------------------------ operations
 
     Operation operation(
             OperationCase kind, ByteString key, ByteString value, ReadMode mode, long now, long deadlineNanos) {
         return new Operation(++lastOperation, kind, key, value, mode, now, deadlineNanos);
     }
 
-    /** One without key and value. */
     Operation operation(OperationCase kind, long now, long deadlineNanos) {
         return operation(kind, ByteString.EMPTY, ByteString.EMPTY, ReadMode.LEASE, now, deadlineNanos);
     }
 
-    /** A write that needs a name first. */
+    /** Queues a write that needs a request ID first. */
     void submitUnnumbered(Operation operation) {
         operation.current = null;
         timers.set(operation, operation.deadlineNanos);
         numbers.add(operation);
     }
 
-    /** Goes to the leader as soon as one is in sight. */
+    /** Queues the operation, to be sent as soon as a suitable node is connected. */
     void submit(Operation operation) {
         operation.current = null;
         operation.state = State.READY;
@@ -99,7 +97,7 @@ final class Delivery {
         }
     }
 
-    /** Goes to this node, once. */
+    /** Sends the operation to this node only, connecting first if necessary. */
     void submitTo(long now, Node node, Operation operation) {
         timers.set(operation, operation.deadlineNanos);
         if (node.state == Node.State.CONNECTED) {
@@ -110,7 +108,7 @@ final class Delivery {
         }
     }
 
-    /** The attempt came to nothing; the next one may start at once. */
+    /** Retries a failed attempt without delay, unless the operation must not be repeated. */
     void retrySoon(long now, Operation operation) {
         if (operation.isOnce()) {
             giveUp(now, operation);
@@ -119,7 +117,7 @@ final class Delivery {
         }
     }
 
-    /** The attempt was refused for now. */
+    /** Retries a refused attempt after a backoff, unless the operation must not be repeated. */
     void retryLater(long now, Operation operation) {
         if (operation.kind == OperationCase.STATUS || (operation.script != null && operation.isOnce())) {
             giveUp(now, operation);
@@ -184,7 +182,7 @@ final class Delivery {
         end(operation, isOwn(operation) ? null : Outcomes.denied(operation, reason));
     }
 
-    /** Forgets the operation, and tells its result unless that is null. */
+    /** Forgets the operation, and reports its result unless that is null. */
     void end(Operation operation, Result result) {
         operation.state = State.ENDED;
         timers.remove(operation);
@@ -205,7 +203,7 @@ final class Delivery {
         }
     }
 
-    /** Tells the result of an operation that was never let in. */
+    /** Reports a result. Use {@link #end} instead if the operation was submitted. */
     void complete(Operation operation, Result result) {
         actions.add(new Action.Complete(operation.id, result));
     }
@@ -224,7 +222,6 @@ final class Delivery {
         }
     }
 
-    // ------------------------------------------------------------------ connections
 
     void connect(long now, Node node) {
         if (node.state == Node.State.IDLE) {
@@ -241,13 +238,13 @@ final class Delivery {
         waiting.forEach(operation -> send(now, node, operation));
     }
 
-    /** Closes a connection of our own accord. */
+    /** Closes a connection from the client's side. */
     void hangUp(long now, Node node, String reason) {
         actions.add(new Action.Close(node.connection));
         disconnected(now, node, reason);
     }
 
-    /** Puts a new connection in the place of one that may be dead, and sends again what that has not answered. */
+    /** Replaces a connection that may be dead, and retries its unanswered requests. */
     void renew(long now, Node node, String trouble) {
         List<Attempt> lost = node.unanswered();
         List<Operation> waiting = List.copyOf(node.waiting);
@@ -355,7 +352,7 @@ final class Delivery {
         nearest.measureSoon();
     }
 
-    /** Takes the attempt that an answer belongs to, or null. */
+    /** Removes and returns the attempt that a reply belongs to, or null. */
     Attempt take(long now, Node node, long requestId) {
         Attempt attempt = node.answered(now, requestId, Silence.ATTEMPTS_MAX * attemptTimeoutNanos);
         if (attempt != null) {
@@ -367,9 +364,8 @@ final class Delivery {
         return attempt;
     }
 
-    // ------------------------------------------------------------------ a turn
 
-    /** Does what is due and sends what can be sent. Follows every input, or several that came together. */
+    /** Runs due timers and sends queued operations. Called after each batch of inputs. */
     void turn(long now) {
         lastTurnNanos = now;
         silence.noticeStandstill(now, timers);
@@ -412,7 +408,7 @@ final class Delivery {
             if (!readyHere.isEmpty() && node.availableAtNanos() > lastTurnNanos) {
                 at = Math.min(
                         at,
-                        node.availableAtNanos()); // It may serve before the connection that the reads wait for opens.
+                        node.availableAtNanos()); // This node may become usable before the awaited connection opens.
             }
         }
         at = isSurveying ? Math.min(at, choice.surveyEndNanos()) : at;
@@ -532,7 +528,7 @@ final class Delivery {
         }
     }
 
-    /** Sends, or goes on waiting for an answer on a connection that has been silent since it was last sent there. */
+    /** Sends the operation. If it was already sent on this connection and nothing has arrived since, it only keeps waiting. */
     private void send(long now, Node node, Operation operation) {
         String wrong = operation.script == null
                 ? Outcomes.tooLongAt(node, operation)

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * An address whose node has left the cluster is retired, and gets no requests until another member turns out to have it.
  */
 final class KnownNodes {
-    /** The number of positions, which {@link Operation} keeps in the bits of a long. */
+    /** {@link Operation} tracks the nodes that it has tried in the bits of a long. */
     private static final int ADDRESSES_MAX = 64;
 
     private static final int ADDRESS_CHARS_MAX = 300;
@@ -106,7 +106,7 @@ final class KnownNodes {
         }
     }
 
-    /** The member list may be that of another cluster. */
+    /** Discards the member list, because it may be that of another cluster. */
     void forgetMembers() {
         selfReported.clear();
         members = Map.of();

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Which node to ask. Hints are followed while they are plausible, and never trusted: they may name a node that is gone,
- * stopped, or that points back. After a few hints without an answer from a leader, or without a hint, the nodes are
- * asked in turn, with pauses that grow with the search. A time-out drops the leader at once: who keeps to one that is
- * gone never gets an answer.
+ * Finds the leader. It follows leader hints, but a hint may name a dead or paused node, or form a cycle. So after a few hints, or without
+ * one, it tries the nodes in turn, with growing pauses. A timeout drops the known leader at once, so that the client does not stick to a
+ * dead node.
  */
 final class LeaderSearch {
     private static final int NONE = -1;
@@ -17,7 +16,7 @@ final class LeaderSearch {
 
     private static final long PAUSE_NANOS_MIN = 10_000_000;
     private static final long PAUSE_NANOS_MAX = 250_000_000;
-    /** Share of the time searched so far that a pause may add: so little of an election is waited for in vain. */
+    /** A pause is at most 1/16 of the search so far, so the client finds a new leader soon after its election. */
     private static final int PAUSE_SHARE = 16;
 
     private static final int SUSPICION_DOUBLINGS_MAX = 1;
@@ -28,15 +27,15 @@ final class LeaderSearch {
     private final long suspicionNanos;
 
     private int target = NONE;
-    /** The node asked last, where the round goes on. */
+    /** The node that was tried last, from which the round robin continues. */
     private int cursor;
-    /** Whether the target has answered as only a leader does. */
+    /** Whether the target has sent a reply that only a leader sends. */
     private boolean proven;
-    /** Largest term of an answer that only a leader gives. */
+    /** The highest term in a reply from a leader. */
     private long leaderTerm = -1;
 
     private boolean isSearching;
-    /** When the first who was asked said that it does not lead. */
+    /** When the first node of this search replied that it is not the leader. */
     private long searchingSinceNanos;
 
     private int hops;
@@ -56,7 +55,7 @@ final class LeaderSearch {
         return nodes;
     }
 
-    /** When asking may go on, if {@link #target} had nobody to ask. */
+    /** Returns when to call {@link #target} again after it returned null. */
     long resumeAtNanos() {
         return resumeAtNanos;
     }
@@ -71,17 +70,14 @@ final class LeaderSearch {
         return null;
     }
 
-    /**
-     * Nodes to be connected to though nobody asks them: while there is a leader all others, so that who leads next can be asked
-     * without delay.
-     */
+    /** Returns the nodes to keep connected while a leader is known, so that a failover needs no new connection. */
     List<Node> standBys(long now) {
         return proven
                 ? nodes.stream().filter(node -> node.availableAtNanos() <= now).toList()
                 : List.of();
     }
 
-    /** The node to ask now, or null: then nobody may be asked before {@link #resumeAtNanos}. */
+    /** Returns the node to try now, or null if the search pauses until {@link #resumeAtNanos}. */
     Node target(long now) {
         if (now < resumeAtNanos && pausedAtVersion == known.version()) {
             return null;
@@ -124,7 +120,7 @@ final class LeaderSearch {
         aim(node, false);
     }
 
-    /** The node answered as only a leader does. A late answer doesn't depose a leader that is known to be one. */
+    /** Records a reply that only a leader sends. A late reply does not override a newer known leader. */
     void leads(Node node, long term) {
         if (term < leaderTerm) {
             return;
@@ -139,7 +135,7 @@ final class LeaderSearch {
         resumeAtNanos = Long.MIN_VALUE;
     }
 
-    /** The node says that it doesn't lead, and perhaps who does. */
+    /** Handles a reply that the node is not the leader, and follows its hint if that is usable. */
     void refused(long now, Node node, ClientReply reply) {
         if (target != node.position) {
             return;
@@ -163,7 +159,7 @@ final class LeaderSearch {
         pauseUntil(now + pauseNanos(now));
     }
 
-    /** Spread over its second half, so that clients that lost their leader together don't come back together. */
+    /** Jitter shortens the pause by up to half, so that clients that lost their leader together do not retry together. */
     private long pauseNanos(long now) {
         long share = (now - searchingSinceNanos) / PAUSE_SHARE;
         long longest = Math.max(PAUSE_NANOS_MIN, Math.min(share, PAUSE_NANOS_MAX));
@@ -186,7 +182,7 @@ final class LeaderSearch {
     void timedOut(long now, Node node, boolean silent) {
         if (silent
                 && nodes.stream()
-                        .anyMatch(other -> other != node && !other.isRetired)) { // Else there is nobody to ask first.
+                        .anyMatch(other -> other != node && !other.isRetired)) { // Avoiding the only node would not help.
             int doublings = Math.min(node.suspicions++, SUSPICION_DOUBLINGS_MAX);
             node.suspectUntilNanos = now + (suspicionNanos << doublings);
         }
@@ -209,7 +205,7 @@ final class LeaderSearch {
         return text.toString();
     }
 
-    /** Why no node serves, for a person. */
+    /** Describes the nodes' connection errors, for an error message. */
     String trouble() {
         StringBuilder text = new StringBuilder();
         for (Node node : nodes) {

@@ -45,7 +45,6 @@ public final class MemberChangeLogic {
         progressAtNanos = now;
     }
 
-    /** Returns the next request. */
     public MembersRequest request() {
         return change.toBuilder().setBasedOn(configurationIndex).build();
     }
@@ -75,7 +74,7 @@ public final class MemberChangeLogic {
                 : "the change was not complete after " + Outcomes.millis(waitedNanos);
     }
 
-    /** Takes a leader's response that says that the change is not complete. */
+    /** Handles a leader's response that says that the change is not complete. */
     public void onReply(long now, ClientReply reply) {
         MembersReply members = reply.getMembers();
         if (reply.getTerm() != term) {

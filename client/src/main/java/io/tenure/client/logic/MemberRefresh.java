@@ -57,7 +57,6 @@ final class MemberRefresh {
         }
     }
 
-    /** Does what is due. */
     void turn(long now) {
         for (int i = 0; i < known.all().size(); i++) {
             Node node = known.all().get(i);

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which node is nearest, by measured round trips: for reads that any node may answer. Measured when such reads begin, and seldom
- * after that, as long as there are some. Clients that ask the leader measure as well, later, to let it know where they are.
+ * Picks the nearest node by round-trip time, for reads that any node may serve. It measures when such reads begin, and occasionally while
+ * they continue. Clients that use only the leader also measure, later, to report their distances to the cluster.
  */
 final class Nearest {
     private static final long MEASURED_EVERY_NANOS = 10_000_000_000L;
     private static final long FIRST_AGAIN_NANOS = 1_000_000_000L;
-    /** Who is done sooner need not tell where it was. */
+    /** A client that exits sooner than this does not report its round-trip times. */
     private static final long TOLD_AFTER_NANOS = 3_000_000_000L;
 
     /** A read of a key with a write in flight is slower at a holder, so a smaller gain is not worth it. */
@@ -28,22 +28,22 @@ final class Nearest {
         this.nodes = nodes;
     }
 
-    /** Whether round trips are to be measured now; true once each time. */
+    /** Whether to measure round trips now. If so, this also schedules the next measurement. */
     boolean isMeasureDue(long now) {
         if (now < measureAtNanos) {
             return false;
         }
-        // What is measured first is told with the next measurement.
+        // Each probe reports the previous results, so the second measurement follows soon.
         measureAtNanos = now + (roundTrips().isEmpty() ? FIRST_AGAIN_NANOS : MEASURED_EVERY_NANOS);
         return true;
     }
 
-    /** Has the next request measure again, because a new node may be the nearest. */
+    /** Makes the next request measure again, because a new node may be the nearest. */
     void measureSoon() {
         measureAtNanos = UNSET;
     }
 
-    /** The same for a client that asks the leader. */
+    /** Like {@link #isMeasureDue}, but with an initial delay, for a client that uses only the leader. */
     boolean isTellingDue(long now) {
         if (tellAtNanos == UNSET) {
             tellAtNanos = now + TOLD_AFTER_NANOS;
@@ -51,12 +51,12 @@ final class Nearest {
         return now >= tellAtNanos && isMeasureDue(now);
     }
 
-    /** Those that can be asked. */
+    /** Returns the nodes that are not retired, backing off or suspected to be down. */
     List<Node> available(long now) {
         return nodes.stream().filter(node -> node.availableAtNanos() <= now).toList();
     }
 
-    /** As far as they were measured. */
+    /** Returns the round-trip times measured so far. */
     List<RoundTrip> roundTrips() {
         return nodes.stream()
                 .filter(node -> node.id >= 0 && !node.isRetired && node.roundTripNanos() > 0)
@@ -67,10 +67,7 @@ final class Nearest {
                 .toList();
     }
 
-    /**
-     * The nearest of those that the operation has not tried: connected ones first, as others may be gone. Null if all were tried or
-     * can't be used now.
-     */
+    /** Returns the nearest available node that the operation has not tried, or null. Connected nodes come first, as others may be down. */
     Node choose(long now, Operation operation) {
         Node best = null;
         for (Node node : nodes) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the client knows of one address. What waits is kept in its order: it decides the order of resends. */
+/** The client's state for one address. Pending requests keep their order, so that they are retried in that order. */
 final class Node {
     enum State {
         IDLE,
@@ -20,15 +20,15 @@ final class Node {
 
     static final long NEVER = Long.MAX_VALUE;
     /**
-     * Silence, at least, after which others are asked: longer than a healthy node ever pauses, and so short that the next leader,
-     * elected after no less than 400 ms by default, is found as soon as it is there.
+     * The shortest silence after which other nodes are tried. It exceeds a healthy node's pauses, and is below the default election timeout
+     * of 400 ms, so that the next leader is found as soon as it is elected.
      */
     private static final long MUTE_NANOS_MIN = 250_000_000;
-    /** Nothing was heard for so long that a firewall may have forgotten the connection. The common ones take minutes. */
+    /** After this long without traffic, a firewall may have dropped the connection. Common firewalls take minutes. */
     private static final long IDLE_NANOS_MIN = 5_000_000_000L;
-    /** The same, in latencies. */
+    /** The silence after which other nodes are tried, in multiples of the recent latency. */
     private static final int MUTE_LATENCIES = 4;
-    /** Answers after which a slow one hardly counts any more. */
+    /** The latency estimate decays by 1/8 with each reply. */
     private static final int LATENCY_MEMORY = 8;
 
     final int position;
@@ -53,36 +53,36 @@ final class Node {
     boolean isReached;
 
     State state = State.IDLE;
-    /** Meaningless while idle. */
+    /** The connection's number, which is valid unless the state is IDLE. */
     int connection;
 
-    /** Time-outs of an attempt that the handshake was given so far. */
+    /** How many attempt timeouts the current handshake has been allowed. */
     int connectingAttempts;
 
     private long connectingSinceNanos;
-    /** What the connection took, handshake included: some round trips. */
+    /** How long connecting took, including the handshake, which is several round trips. */
     private long connectedAfterNanos;
-    /** When to give up connecting; for a connection, when to give it up unless something is heard. */
+    /** When to abandon the handshake, or an open connection on which no reply arrives. */
     long giveUpAtNanos = NEVER;
 
-    /** When nothing will have been heard for so long that whoever waits should ask others. */
+    /** When to retry pending requests on other nodes, unless a reply arrives first. */
     long muteAtNanos = NEVER;
 
-    /** When a connection that had been idle should have answered: maybe it is none any more. */
+    /** When to replace a previously idle connection, unless its first request gets a reply. */
     long doubtAtNanos = NEVER;
 
     long lastHeardNanos = Long.MIN_VALUE;
-    /** What an answer took of late at most, 0 if there was none on this connection. */
+    /** The highest recent latency, or 0 before the first reply on this connection. */
     private long latencyNanos;
-    /** Failures since it last answered anything. */
+    /** Connection failures since the node's last reply. */
     int failures;
-    /** No connection is tried before. */
+    /** The earliest time to reconnect. */
     long retryAtNanos = Long.MIN_VALUE;
-    /** Silent time-outs since it last answered anything. */
+    /** Timeouts since the node's last reply. */
     int suspicions;
-    /** Hints to it are not followed before. */
+    /** Until this time the node is suspected to be down, and leader hints to it are ignored. */
     long suspectUntilNanos = Long.MIN_VALUE;
-    /** The latest term of which somebody named it as the leader. */
+    /** The latest term for which a hint has named this node as the leader. */
     private long hintedTerm = -1;
     /** Why the last connection failed, or null. */
     String lastError;
@@ -107,10 +107,10 @@ final class Node {
 
     /** Unanswered requests on this connection, by their numbers, oldest first. */
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
-    /** Those of them that wait for changes: that they are unanswered says nothing about the node. */
+    /** How many of {@link #attempts} are long polls of watches, whose lack of a reply is normal. */
     private int polls;
 
-    /** Operations meant for this very node that wait for the connection. */
+    /** Operations for this particular node that wait for its connection. */
     final Set<Operation> waiting = new LinkedHashSet<>();
 
     Node(int position, String address) {
@@ -118,7 +118,7 @@ final class Node {
         this.address = address;
     }
 
-    /** When it may be chosen as the one to ask. */
+    /** Returns the earliest time at which the node may be chosen for a request. */
     long availableAtNanos() {
         if (isRetired) {
             return NEVER;
@@ -139,7 +139,7 @@ final class Node {
         return attempts.size() > polls;
     }
 
-    /** Somebody says that it leads that term. If that is news, what was held against it is of the past. */
+    /** Handles a hint that this node leads {@code term}. A new term clears its backoff and suspicion. */
     void hinted(long term) {
         if (term > hintedTerm) {
             hintedTerm = term;
@@ -148,14 +148,14 @@ final class Node {
         }
     }
 
-    /** A round trip that the node answers at once was measured. */
+    /** Records the round-trip time of a status request, to which a node replies immediately. */
     void measured(long nanos) {
         // A pause can only lengthen a sample, so a shorter one is believed at once.
         roundTripNanos =
                 roundTripNanos == 0 || nanos < roundTripNanos ? Math.max(1, nanos) : (7 * roundTripNanos + nanos) / 8;
     }
 
-    /** Of late; 0 if it was never measured. */
+    /** Returns the recent round-trip time, or 0 if unmeasured. */
     long roundTripNanos() {
         return roundTripNanos;
     }
@@ -205,19 +205,19 @@ final class Node {
         }
     }
 
-    /** An answer is waited for from now on, if none was before. */
+    /** Starts the silence timer if a reply is expected and the timer is not running. */
     void listen(long now) {
         if (muteAtNanos == NEVER && attempts.size() > polls) {
             muteAtNanos = muteAtNanos(now);
         }
     }
 
-    /** Whether the connection has had nothing to carry for long. */
+    /** Whether the connection has received nothing for {@link #IDLE_NANOS_MIN}. */
     boolean isIdle(long now) {
         return state == State.CONNECTED && now - lastHeardNanos >= IDLE_NANOS_MIN;
     }
 
-    /** Whether somebody wants to know how this very node is, and waits as long as it takes. */
+    /** Whether the user is waiting for this node's status, which no other node can supply. */
     boolean isAskedItself() {
         return Stream.concat(waiting.stream(), attempts.values().stream().map(Attempt::operation))
                 .anyMatch(operation -> operation.kind == OperationCase.STATUS && !operation.isProbe());
@@ -233,29 +233,29 @@ final class Node {
                 .orElse(Long.MIN_VALUE);
     }
 
-    /** When its silence is to be judged. */
+    /** Returns when the node's next timer is due. */
     long dueAtNanos() {
         return Math.min(giveUpAtNanos, Math.min(muteAtNanos, doubtAtNanos));
     }
 
-    /** The client itself did not listen for so long. */
+    /** Postpones the timers, because the client itself was paused. */
     void excuse(long nanos) {
         giveUpAtNanos = giveUpAtNanos == NEVER ? NEVER : giveUpAtNanos + nanos;
         muteAtNanos = muteAtNanos == NEVER ? NEVER : muteAtNanos + nanos;
         doubtAtNanos = doubtAtNanos == NEVER ? NEVER : doubtAtNanos + nanos;
     }
 
-    /** Long after an answer should have come, by what answers took so far; never if there was none. */
+    /** Returns when a reply will be long overdue, based on recent latency, or {@link #NEVER} if there is no sample. */
     private long muteAtNanos(long now) {
         return latencyNanos == 0 ? NEVER : now + Math.max(MUTE_NANOS_MIN, MUTE_LATENCIES * latencyNanos);
     }
 
-    /** All that may still be answered, oldest first. */
+    /** Returns the attempts in flight, oldest first. */
     List<Attempt> unanswered() {
         return List.copyOf(attempts.values());
     }
 
-    /** Nobody waits for an answer to this any more. */
+    /** Stops waiting for the attempt's reply. */
     void forget(Attempt attempt) {
         polls -= pollsIn(attempts.remove(attempt.requestId()));
     }
@@ -264,7 +264,7 @@ final class Node {
         return attempt != null && attempt.operation().kind == OperationCase.WATCH ? 1 : 0;
     }
 
-    /** Takes the attempt that an answer belongs to; null if nobody waits for it any more. */
+    /** Records a reply, and removes and returns its attempt. Returns null if the attempt was abandoned. */
     Attempt answered(long now, long requestId, long silenceNanosMax) {
         Attempt attempt = attempts.remove(requestId);
         lastHeardNanos = now;
@@ -295,7 +295,6 @@ final class Node {
         waiting.clear();
     }
 
-    /** The node's name for a person. */
     String name() {
         return id < 0 ? address : "node " + id + " at " + address;
     }

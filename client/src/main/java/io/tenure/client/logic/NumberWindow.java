@@ -3,17 +3,17 @@ package io.tenure.client.logic;
 import java.util.BitSet;
 
 /**
- * Numbers of a session's writes. An open number is always less than the window above the oldest open one, so that the
- * cluster never has to forget a number that may still come again.
+ * Issues a session's request numbers. A number is open while its write may still be sent. All open numbers fit into the cluster's
+ * deduplication window, so the cluster never has to forget one that may be retried.
  */
 final class NumberWindow {
-    /** More can't be used at once: a larger window only costs memory. */
+    /** A client never has more writes in flight, so a larger window would only cost memory. */
     private static final int WINDOW_MAX = 1 << 16;
 
     private final int window;
     /** Open numbers, modulo the window. */
     private final BitSet open = new BitSet();
-    /** No number below it is open. */
+    /** All lower numbers are closed. */
     private long oldest = 1;
 
     private long next = 1;
@@ -35,7 +35,7 @@ final class NumberWindow {
         return next++;
     }
 
-    /** Opens an old number again if the window still holds it; otherwise nothing is promised for it. */
+    /** Reopens a number for a retry, if it is still in the window. Otherwise the cluster may have forgotten it. */
     void reopen(long number) {
         if (number >= 1 && number < next && next - number <= window) {
             open.set(slot(number));

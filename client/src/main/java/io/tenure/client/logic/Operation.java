@@ -16,26 +16,25 @@ import io.tenure.protocol.proto.UsersRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One operation under way. Its timer is the next of: deadline, end of the attempt, end of a back-off. */
+/** An operation in progress. Its single timer fires at its deadline, its attempt's timeout or the end of its backoff. */
 final class Operation {
     enum State {
-        /** A write that waits for a session, or for room in the session's window. */
+        /** A write that waits for a session, or for a free number in the session's window. */
         UNNUMBERED,
         /** Waits for a leader to send it to. */
         READY,
         IN_FLIGHT,
         /** Its caller stopped waiting before it was sent. */
         LEFT,
-        /** Was told to come again later. */
+        /** Waits for a backoff or a requested pause to end. */
         DELAYED,
         ENDED
     }
 
-    /** Whichever node can best take over. */
+    /** As the target of a transfer, lets the leader choose its successor. */
     static final int ANY = -1;
 
     final long id;
-    /** As the wire names it. */
     final OperationCase kind;
 
     final ByteString key;
@@ -52,16 +51,16 @@ final class Operation {
     /** Whether it changes a key. */
     boolean isWrite;
 
-    /** Of a write: whether the user asks for it again, under the name that it had when its outcome was unknown. */
+    /** Whether the user is retrying a write of unknown outcome, with its original request ID. */
     boolean isAsked;
 
-    /** Of a write: whether it has moved to a new session because it was denied, which it does only once. */
+    /** Whether the write has moved to a new session because it was denied, which it does only once. */
     boolean hasLeftDeniedSession;
 
-    /** Of a transaction: conditions and steps, without a name. */
+    /** The conditions and steps, without a request ID, if this is a transaction. */
     TransactionRequest transaction;
 
-    /** Of a scan or a watch: all of it but its id. */
+    /** The request without its ID, if this is a scan or a watch. */
     ClientRequest ofSpan;
 
     /** The request, if this operation lists or changes the members. */
@@ -75,25 +74,23 @@ final class Operation {
     /** The request, if this operation hands a script to the leader. */
     ScriptRequest script;
 
-    /** Of a read of many. */
+    /** The keys, if this is a read of several keys. */
     List<ByteString> keys;
 
-    /** Of a read of one key: whether it takes what is no UTF-8. */
+    /** Whether a single-key read accepts a key and value that are not UTF-8. */
     boolean anyBytes;
 
-    /** Of a transfer: node that is to lead, or {@link #ANY}. */
+    /** The target of a leadership transfer, or {@link #ANY}. */
     int target = ANY;
 
-    /** Of a read of a session: what the answer must reflect. */
+    /** The log index that a node must have applied to serve this session read. */
     long leastIndex;
-    /** Of a bounded read. */
     long stalenessMillisMax;
-    /** Of a read that any node may answer: positions of those that could not, since all were tried last. */
+    /** A bit for the position of each node that has failed to serve this read in the current round. */
     private long triedNodes;
-    /** Of a question for the status. */
     StatusRequest status = StatusRequest.getDefaultInstance();
 
-    /** Of a probe: what the node is told of the distances measured so far. Null for all others. */
+    /** The measured round-trip times that a probe reports to the node. Null for all other operations. */
     List<RoundTrip> roundTrips;
 
     /** Whether it is a probe that only fetches the member list, and does not count as a measurement. */
@@ -103,19 +100,18 @@ final class Operation {
     ForwardedCaller forwardedFor;
 
     State state = State.READY;
-    /** Null until numbered. */
+    /** The request ID of a write, or null until it has one. */
     WriteId writeId;
-    /** Of a write: who is told its name, or null. */
+    /** Is notified of the write's request ID. May be null. */
     Caller caller;
-    /** Attempts that may still be answered, the one waited for among them. */
+    /** The attempts that may still get a reply, including {@link #current}. */
     final List<Attempt> attempts = new ArrayList<>(1);
     /** The attempt whose time-out is running, or null. */
     Attempt current;
     /** Attempts of a write or transfer that may have taken effect: sent, and not answered by a refusal. */
     int uncertain;
-    /** Attempts made. */
     int sends;
-    /** Answers in a row that said "later". */
+    /** How often the operation has backed off, which sets the next delay. */
     int refusals;
 
     int lastNode = -1;
@@ -147,7 +143,7 @@ final class Operation {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Whether it is the client's own, to measure a round trip: nobody is told of its outcome. */
+    /** Whether this is an internal status request, whose result no caller receives. */
     boolean isProbe() {
         return roundTrips != null;
     }
@@ -162,7 +158,7 @@ final class Operation {
         return null;
     }
 
-    /** Whether it is a write that may yet get another name. */
+    /** Whether this write may get a new request ID, because no attempt can have taken effect. */
     boolean isRenamable() {
         return isWrite && !isAsked && uncertain == 0;
     }
@@ -179,7 +175,7 @@ final class Operation {
         return kind == OperationCase.GET || kind == OperationCase.GET_MANY || ofSpan != null;
     }
 
-    /** How long a node may rightly keep it unanswered. */
+    /** Returns how long a node may hold the request as a long poll. */
     long waitNanos() {
         return kind == OperationCase.WATCH ? ofSpan.getWatch().getWaitMillis() * 1_000_000L : 0;
     }
@@ -201,7 +197,7 @@ final class Operation {
         return triedNodes != 0;
     }
 
-    /** Whether it has never had to wait, as it does once all nodes are tried. */
+    /** Whether the operation has never backed off, which it does after trying all nodes. */
     boolean isInFirstRound() {
         return refusals == 0;
     }
@@ -211,8 +207,8 @@ final class Operation {
     }
 
     /**
-     * Whether it must not be tried again once an attempt has got lost: to have any other node lead, twice, would move leadership
-     * twice, and a script has no request ID that would keep it from running twice.
+     * Whether the operation must not be retried after a lost attempt. A transfer without a target would move leadership twice, and a script
+     * has no request ID to keep it from running twice.
      */
     boolean isOnce() {
         return kind == OperationCase.STATUS

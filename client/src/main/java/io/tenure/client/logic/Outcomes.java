@@ -15,9 +15,9 @@ import io.tenure.protocol.proto.SetRequest;
 import io.tenure.protocol.proto.TransferRequest;
 import java.util.List;
 
-/** The words on the wire and for the caller: requests from operations, results from answers. */
+/** Converts operations to requests, and replies to results and error messages. */
 final class Outcomes {
-    /** What a request has beside keys, values, conditions and steps. */
+    /** The most bytes of a request besides its keys, values, conditions and steps. */
     private static final int NAME_BYTES_MAX = 64;
 
     private Outcomes() {}
@@ -106,10 +106,10 @@ final class Outcomes {
     }
 
     /**
-     * No more attempts will be made: unknown if one may have reached a log, else certainly not done.
+     * Returns the final failure: unknown if an attempt may have reached a log, and otherwise certainly not done.
      *
-     * @param because what ended it
-     * @param trouble what is known of the nodes, for an operation that none has answered
+     * @param because why the client stopped trying
+     * @param trouble the connection errors, used if no node has replied
      */
     static Failed failed(Operation operation, String because, String trouble) {
         if (operation.kind == OperationCase.STATUS) {
@@ -135,7 +135,7 @@ final class Outcomes {
         return operation.mayHaveEffect() && operation.uncertain > 0;
     }
 
-    /** The leader says why leadership stays where it is; an earlier attempt may have moved it nevertheless. */
+    /** Returns the result of a refused transfer. It is unknown if an earlier attempt may have succeeded. */
     static Failed notTransferred(Operation operation, String reason) {
         return isUnknown(operation)
                 ? failed(operation, reason, "")
@@ -153,7 +153,7 @@ final class Outcomes {
         return new Failed(failure, -1, -1, reason, null);
     }
 
-    /** No node would take it. An earlier attempt, at a node with other limits perhaps, may still be under way. */
+    /** Returns the result of an invalid request. It is unknown if an earlier attempt, perhaps at a node with other limits, may apply. */
     static Failed invalid(Operation operation, String reason) {
         if (operation.kind != OperationCase.TRANSFER && isUnknown(operation)) {
             return failed(operation, reason, "");
@@ -171,7 +171,7 @@ final class Outcomes {
                 Failure.UNKNOWN, operation.lastNode, operation.lastTerm, text, operation.writeId, Outcome.DENIED);
     }
 
-    /** As {@link #tooLong}, of one that is within the highest limits: a transaction that is short in all need not be looked through again. */
+    /** Checks a validated operation against one node's limits. A transaction whose total size fits needs no second pass. */
     static String tooLongAt(Node node, Operation operation) {
         boolean isShort =
                 operation.transaction != null && operation.transaction.getSerializedSize() <= node.valueBytesMax;
@@ -185,7 +185,7 @@ final class Outcomes {
                 : node.name() + " does not run scripts";
     }
 
-    /** What is too long, or null. A limit of 0 is not known. */
+    /** Describes the limit that the operation exceeds, or returns null. A limit of 0 means unknown. */
     static String tooLong(Operation operation, int keyBytesMax, int valueBytesMax) {
         if (operation.transaction != null || operation.keys != null) {
             return valueBytesMax > 0 ? tooLarge(operation, valueBytesMax) : null;
@@ -199,7 +199,7 @@ final class Outcomes {
         return null;
     }
 
-    /** A node closes the connection on which a frame is too large. */
+    /** The client checks the size itself, because a node closes a connection that sends an oversized frame. */
     private static String tooLarge(Operation operation, int valueBytesMax) {
         String wrong = operation.transaction == null
                 ? null
@@ -216,7 +216,7 @@ final class Outcomes {
         return bytes > bytesMax ? "request of " + bytes + " bytes in total: the limit is " + bytesMax : null;
     }
 
-    /** Why a node calls a request invalid; one that reads only format 1 does not see what it does not know. */
+    /** Explains an INVALID reply. An old node sees an unknown kind of request as an empty one, so its reason is replaced. */
     static String whyInvalid(Operation operation, ClientReply reply) {
         if (!isUnknownRequest(reply)) {
             return reply.getReason();
@@ -240,7 +240,7 @@ final class Outcomes {
         return reply.getOutcome() == Outcome.INVALID && reply.getReason().startsWith("a request needs an operation");
     }
 
-    /** An answer other than DONE, in a sentence. */
+    /** Describes a reply other than DONE, for an error message. */
     static String explain(Node node, ClientReply reply) {
         String who = node.name() + " (term " + reply.getTerm() + ") ";
         boolean addsNothing = reply.getReason().isEmpty()
@@ -259,7 +259,7 @@ final class Outcomes {
             case NOT_CURRENT -> who + "has data that is too stale for this read" + more;
             case NOT_TRANSFERRED -> who + "did not transfer leadership" + more;
             case INVALID -> who + "rejected the request as invalid" + more;
-            // What became of the operation is said by its outcome alone, whatever a node adds.
+            // Omit the node's reason, which could contradict the outcome that the client reports.
             case UNKNOWN -> who + "lost leadership before it could respond";
             case SESSION_EXPIRED -> who + "no longer knows the client's session";
             case NUMBER_TOO_OLD -> who + "no longer remembers this request ID, because it is too old";

@@ -3,13 +3,13 @@ package io.tenure.client.logic;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The place of a watch as text, the same in the SDK, in {@code kv} and over HTTP. */
+/** The position of a watch as text, the same in the SDK, in {@code kv} and over HTTP. */
 public final class PositionToken {
     private static final Pattern TOKEN = Pattern.compile("w1-([0-9a-z]{1,12})-e");
 
     private PositionToken() {}
 
-    /** Of an index, or of {@link WatchLogic#UNLISTED}. */
+    /** Encodes a log index, or {@link WatchLogic#UNLISTED}. */
     public static String of(long index) {
         return "w1-" + Long.toString(index + 1, Character.MAX_RADIX) + "-e";
     }
@@ -17,7 +17,7 @@ public final class PositionToken {
     /**
      * The index that a token stands for.
      *
-     * @throws IllegalArgumentException if it is something else, or cut short
+     * @throws IllegalArgumentException if the token is malformed or truncated
      */
     public static long parse(String token) {
         Matcher found = TOKEN.matcher(token.strip());

@@ -28,7 +28,7 @@ public final class RangeDeletion {
         EACH_KEY
     }
 
-    /** With keys of up to {@link Limits#KEY_BYTES_MAX} bytes in total, so many fit the limits of any node. */
+    /** With keys of up to {@link Limits#KEY_BYTES_MAX} bytes in total, this many fit the limits of any node. */
     private static final int KEYS_PER_SMALLEST_BATCH = 250;
 
     private final ScanRequest.Builder scan;
@@ -62,7 +62,7 @@ public final class RangeDeletion {
         if (startIndex >= 0 && pending.isEmpty()) {
             return isScanned ? null : ClientRequest.newBuilder().setScan(scan).build();
         }
-        // The first transaction is empty. Its index tells old keys from new ones, and it makes sure that keys have
+        // The first transaction is empty. Its index separates old keys from new ones, and it makes sure that keys have
         // revisions.
         TransactionRequest.Builder batch = TransactionRequest.newBuilder();
         int bytes = 0;
@@ -86,7 +86,6 @@ public final class RangeDeletion {
         return ClientRequest.newBuilder().setTransaction(batch).build();
     }
 
-    /** Takes the response to a scan. */
     public void onPage(ScanReply page) {
         List<KeyState> keys = page.getKeysList();
         pending = keys.stream()
@@ -98,7 +97,7 @@ public final class RangeDeletion {
         }
     }
 
-    /** Takes the log index of a transaction, and whether its conditions succeeded. */
+    /** Records the log index of a transaction, and whether its conditions succeeded. */
     public void onTransaction(long index, boolean succeeded) {
         if (startIndex < 0) {
             startIndex = index;
@@ -117,7 +116,6 @@ public final class RangeDeletion {
         scan.setSpan(scan.getSpan().toBuilder().setStart(key));
     }
 
-    /** How many keys have been deleted. */
     public long deleted() {
         return deleted;
     }

@@ -23,19 +23,17 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Takes operations to the leader until they are answered or their deadline passes, and tells each of them the truth:
- * done, certainly not done, or unknown.
+ * Retries operations until they get a result or reach their deadline, and reports one of three outcomes: done, certainly not done, or
+ * unknown.
  *
- * <p>Why the outcomes hold. A write is given a name (session and number) before it is first sent and keeps it in every
- * attempt; the cluster appends a name once. It is certainly not done only if each attempt was answered by a refusal
- * that comes before an append. An attempt that timed out, or whose connection broke, counts against that until it is
- * answered after all; a late answer is as good as a punctual one. When the cluster no longer knows the name, only a
- * write without such an attempt gets a new one. All this needs of a connection that it delivers each request at most
- * once and never after it was closed and its node restarted: what TCP does.
+ * <p>A write gets a request ID (session and number) before it is first sent, and keeps it in every attempt. The cluster appends each ID
+ * once. A write is certainly not done only if every attempt was refused before an append. An attempt that timed out or lost its connection
+ * makes the outcome unknown, unless its reply still arrives. If the cluster has forgotten the session, only a write without such an attempt
+ * gets a new ID. This requires, as TCP ensures, that a connection delivers each request at most once, and never after it was closed and its
+ * node restarted.
  *
- * <p>Use: call an input, then carry out what {@link #takeActions()} returns, in order; call {@link #tick} when
- * {@link #wakeAt()} has come. Times are monotonic nanoseconds of one clock, from a start that keeps them from
- * overflowing. One thread at a time.
+ * <p>Call an input method, and then perform the actions of {@link #takeActions()} in order. Call {@link #tick} at {@link #wakeAt()}. Times
+ * are nanoseconds of one monotonic clock, with an origin that prevents overflow. One thread at a time.
  */
 public final class RequestLogic {
     /** What {@link #wakeAt()} returns when nothing is due. */
@@ -45,7 +43,7 @@ public final class RequestLogic {
     private final RandomGenerator random;
 
     private String closedBecause;
-    /** Largest index that an answer to a read or a write told of. */
+    /** The highest log index in any reply to a read or write. */
     private long seenIndex;
 
     private ForwardedCaller forwardedFor;
@@ -73,7 +71,7 @@ public final class RequestLogic {
      *
      * @param kind what it does to the key
      * @param value empty if it takes none
-     * @param caller told the write's name before it is sent; or null
+     * @param caller receives the request ID before the write is sent; may be null
      */
     public long write(
             long now, OperationCase kind, ByteString key, ByteString value, long deadlineNanos, Caller caller) {
@@ -84,8 +82,8 @@ public final class RequestLogic {
     }
 
     /**
-     * Asks for a write of unknown outcome again, under its old name: if it took effect already that is the answer,
-     * otherwise it takes effect now. Done or unknown, never certainly not done, for the attempts before are unknown.
+     * Retries a write of unknown outcome with its original request ID, so that it takes effect at most once. The result is done or unknown,
+     * but never "not done", because the earlier attempts may have taken effect.
      */
     public long ask(
             long now, WriteId writeId, OperationCase kind, ByteString key, ByteString value, long deadlineNanos) {
@@ -98,9 +96,9 @@ public final class RequestLogic {
     }
 
     /**
-     * Starts a transaction, as {@link #write} and {@link #ask} do a SET.
+     * Starts or retries a transaction.
      *
-     * @param asked the name that it had when its outcome was unknown; null for a new one
+     * @param asked the request ID of a transaction whose outcome was unknown, or null for a new one
      */
     public long transact(long now, TransactionRequest transaction, WriteId asked, long deadlineNanos, Caller caller) {
         Operation operation = delivery.operation(OperationCase.TRANSACTION, now, deadlineNanos);
@@ -123,7 +121,7 @@ public final class RequestLogic {
         return submit(now, operation);
     }
 
-    /** Starts a read of several keys, of any bytes. */
+    /** Starts a read of several keys, which need not be UTF-8. */
     public long getMany(long now, List<ByteString> keys, ReadMode mode, long deadlineNanos) {
         Operation operation = delivery.operation(
                 OperationCase.GET_MANY, ByteString.EMPTY, ByteString.EMPTY, mode, now, deadlineNanos);
@@ -133,15 +131,15 @@ public final class RequestLogic {
     }
 
     /**
-     * Starts a read. One of a session reflects whatever this client was told before.
+     * Starts a read. A session read sees everything that this client has seen before.
      *
-     * @param stalenessMillisMax age of the data, if the mode is {@link ReadMode#BOUNDED}; else of no meaning
+     * @param stalenessMillisMax the maximum age of the data; used only with {@link ReadMode#BOUNDED}
      */
     public long get(long now, ByteString key, ReadMode mode, long stalenessMillisMax, long deadlineNanos) {
         return get(now, key, false, mode, stalenessMillisMax, deadlineNanos);
     }
 
-    /** The same; with {@code anyBytes}, key and value need not be UTF-8. */
+    /** Starts a read. With {@code anyBytes}, key and value need not be UTF-8. */
     public long get(
             long now, ByteString key, boolean anyBytes, ReadMode mode, long stalenessMillisMax, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.GET, key, ByteString.EMPTY, mode, now, deadlineNanos);
@@ -160,7 +158,7 @@ public final class RequestLogic {
         return status(now, address, false, deadlineNanos);
     }
 
-    /** The same, with its slowest writes if they are wanted. */
+    /** Asks one node for its status and, optionally, its slowest writes. */
     public long status(long now, String address, boolean wantsSlowWrites, long deadlineNanos) {
         return status(
                 now,
@@ -169,7 +167,7 @@ public final class RequestLogic {
                 deadlineNanos);
     }
 
-    /** The same, with any request. */
+    /** Sends one node the given status request. */
     public long status(long now, String address, StatusRequest request, long deadlineNanos) {
         Node asked = delivery.known.at(address);
         Operation operation = delivery.operation(OperationCase.STATUS, now, deadlineNanos);
@@ -185,10 +183,10 @@ public final class RequestLogic {
     }
 
     /**
-     * Has leadership move.
+     * Starts a leadership transfer.
      *
-     * @param target node that is to lead; -1 for the one that can best take over. Then the outcome is unknown if the answer gets
-     *     lost, as asking again might move it once more
+     * @param target the next leader, or -1 to let the leader choose. With -1, a lost reply makes the outcome unknown, because a retry might
+     *     move leadership again
      */
     public long transfer(long now, int target, long deadlineNanos) {
         Operation operation = delivery.operation(OperationCase.TRANSFER, now, deadlineNanos);
@@ -235,12 +233,12 @@ public final class RequestLogic {
         return submit(now, operation);
     }
 
-    /** Up to which index the log is reflected in what this client was told at most: where its session stands. */
+    /** Returns the highest log index that this client has seen. Its session reads wait for that index. */
     public long seenIndex() {
         return seenIndex;
     }
 
-    /** Has the session go on where another one stands. */
+    /** Makes later session reads wait for {@code index}, for example to continue another client's session. */
     public void see(long index) {
         seenIndex = Math.max(seenIndex, index);
     }
@@ -267,7 +265,7 @@ public final class RequestLogic {
         return operation.id;
     }
 
-    /** Whether the operation is let in; if not, it has its result. */
+    /** Whether the operation may start. If not, it has been completed with a failure. */
     private boolean admit(Operation operation) {
         String invalid = Outcomes.tooLong(operation, Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX_HIGHEST);
         if (invalid == null && closedBecause == null) {
@@ -285,12 +283,14 @@ public final class RequestLogic {
         return false;
     }
 
-    /** Hangs up on nodes that do not match. Several clusters can match, for example by name, and are then a conflict. Call it first. */
+    /**
+     * Disconnects from nodes that do not match. Several clusters can match, for example by name, and are then a conflict. Call it first.
+     */
     public void pinCluster(ClusterIdentity pin) {
         delivery.choice.pin(pin);
     }
 
-    /** Hangs up on nodes of any other cluster. Without this, the first request that is served decides the cluster. */
+    /** Disconnects from nodes of any other cluster. Without this, the first request that is served decides the cluster. */
     public void expectCluster(long now, ClusterIdentity cluster) {
         delivery.choice.choose(now, cluster);
     }
@@ -324,7 +324,7 @@ public final class RequestLogic {
         }
     }
 
-    /** The connection stands and the node accepted the handshake; {@code hello} is its answer. */
+    /** Reports that the connection is open and the node has accepted the handshake with {@code hello}. */
     public void connected(long now, int connection, HelloReply hello) {
         Node node = delivery.search.nodeOf(connection);
         if (node != null
@@ -339,7 +339,7 @@ public final class RequestLogic {
     /**
      * The connection could not be opened, was refused in the handshake, or broke.
      *
-     * @param reason for a person, without the address
+     * @param reason text for an error message, without the address
      */
     public void disconnected(long now, int connection, String reason) {
         Node node = delivery.search.nodeOf(connection);
@@ -361,7 +361,7 @@ public final class RequestLogic {
         wantTurn(now);
     }
 
-    /** An answer arrived. One that nobody waits for is ignored. */
+    /** Handles a reply. Replies to abandoned attempts are ignored. */
     public void reply(long now, int connection, ClientReply reply) {
         Node node = delivery.search.nodeOf(connection);
         if (node != null && node.state == Node.State.CONNECTED && isOfOwnCluster(now, node, reply)) {
@@ -379,7 +379,10 @@ public final class RequestLogic {
                 || delivery.choice.admit(now, node, node.cluster.completedBy(ClusterIdentity.of(reply.getStatus())));
     }
 
-    /** Only the leader must know checks and requests about the members. It can, for example, remove a node that was never upgraded. */
+    /**
+     * An old follower that does not know a check or membership request is skipped. Only the leader must know it, so a node that was never
+     * upgraded can still be removed.
+     */
     private static boolean isOldFollower(Attempt attempt, ClientReply reply) {
         OperationCase kind = attempt.operation().kind;
         return (kind == OperationCase.MEMBERS || kind == OperationCase.CHECK)
@@ -405,13 +408,13 @@ public final class RequestLogic {
         delivery.endAll(now, reason);
     }
 
-    /** When {@link #tick} is needed, or {@link #NEVER}. After a tick at that time or later, it is later. */
+    /** Returns when {@link #tick} is next due, or {@link #NEVER}. That tick always moves this time forward. */
     public long wakeAt() {
         runTurn();
         return delivery.wakeAt();
     }
 
-    /** What is to be done because of the inputs since the last call, in order. */
+    /** Returns the actions that the inputs since the last call have caused, in order. */
     public List<Action> takeActions() {
         runTurn();
         return delivery.takeActions();
@@ -422,7 +425,7 @@ public final class RequestLogic {
         isTurnDue = true;
     }
 
-    /** One turn for all inputs that came together: what it costs does not depend on their number. */
+    /** Runs one turn for a whole batch of inputs, so that they share its cost. */
     private void runTurn() {
         if (isTurnDue) {
             isTurnDue = false;
@@ -507,7 +510,7 @@ public final class RequestLogic {
         }
     }
 
-    /** The attempt that was waited for did not succeed. */
+    /** Retries or ends the operation after its current attempt has failed. */
     private void next(long now, Operation operation, ClientReply reply) {
         switch (reply.getOutcome()) {
             case NOT_LEADER, UNKNOWN -> delivery.retrySoon(now, operation);
@@ -557,7 +560,8 @@ public final class RequestLogic {
             return;
         }
         if (reply.hasTransaction() && !reply.getTransaction().getSettled() && operation.uncertain > 1) {
-            // This copy changed nothing, but another may yet: it would take a lock that its owner has given up.
+            // This attempt changed nothing, but a delayed one still could, and might take a lock that the caller gave
+            // up on.
             operation.uncertain--;
             if (operation.current == attempt) {
                 delivery.retrySoon(now, operation);
@@ -565,7 +569,7 @@ public final class RequestLogic {
             return;
         }
         if (reply.getWatch().getCompacted() && operation.isInFirstRound()) {
-            // The log of another node may reach further back: each is asked once before this is believed.
+            // Another node may have compacted less of its log, so try each node once.
             if (operation.current == attempt) {
                 operation.tried(attempt.node());
                 delivery.submit(operation);
@@ -581,7 +585,7 @@ public final class RequestLogic {
         delivery.end(operation, operation.isProbe() ? null : Outcomes.success(operation, reply));
     }
 
-    /** A node that is busy without leading, with a stalled disk say, may stay so while others serve. */
+    /** A busy follower, for example with a stalled disk, may stay busy while other nodes can serve. */
     private static boolean isBusyFollower(ClientReply reply) {
         return reply.getOutcome() == Outcome.BUSY && reply.getLeaderId() != reply.getNodeId();
     }

@@ -9,13 +9,13 @@ import io.tenure.protocol.proto.ScriptReply;
 import io.tenure.protocol.proto.TransactionReply;
 import java.util.List;
 
-/** What became of an operation. */
+/** The result of an operation. */
 public sealed interface Result {
     /**
      * The write is done.
      *
-     * @param node id of the node that said so
-     * @param term of that node then
+     * @param node the ID of the node that replied
+     * @param term the term of that reply
      * @param index of the write in the log
      */
     record Written(int node, long term, long index) implements Result {}
@@ -24,18 +24,18 @@ public sealed interface Result {
      * The read is done.
      *
      * @param value null if the key is absent
-     * @param index nothing after it is in the answer; a session that waits for it never goes back
+     * @param index the result reflects no later entry, so reads that wait for this index are monotonic
      * @param ageMillis how old the data were at most; 0 if the read is linearizable, -1 if it is not known
      */
     record Found(int node, long term, long index, ByteString value, long ageMillis, long revision) implements Result {}
 
-    /** A read of many keys is done; {@code index} as of {@link Found}. */
+    /** A read of several keys is done. See {@link Found} for {@code index}. */
     record FoundMany(int node, long index, List<KeyVersion> versions) implements Result {}
 
-    /** A scan or a watch is answered. */
+    /** The reply to a scan or a watch. */
     record Spanned(ClientReply reply) implements Result {}
 
-    /** A transaction is over, whether it held or not, and no copy of it can take effect any more. */
+    /** A transaction's final result, whether its conditions succeeded or not. No delayed attempt can take effect any more. */
     record Judged(int node, long term, long index, TransactionReply reply) implements Result {}
 
     /** A node's view of itself. */
@@ -53,17 +53,17 @@ public sealed interface Result {
     /** The leader has run a script, or has given up on it. */
     record Scripted(ScriptReply reply) implements Result {}
 
-    /** The node leads. */
+    /** A leadership transfer has succeeded. */
     record Transferred(int leader, long term) implements Result {}
 
     /**
-     * No success is known.
+     * The operation failed, or its outcome is unknown.
      *
      * @param node id of the node that answered last, or -1
      * @param term of that answer, or -1
-     * @param reason for a person
-     * @param writeId how to ask again; null unless the outcome is unknown
-     * @param refusal what the last attempt was answered; unspecified if it was not
+     * @param reason the error message
+     * @param writeId the request ID for a retry; null unless the outcome is unknown
+     * @param refusal the outcome in the last attempt's reply; unspecified without a reply
      * @param isClusterGone whether another cluster has taken the place of the client's
      */
     record Failed(
@@ -83,19 +83,18 @@ public sealed interface Result {
             return new Failed(failure, node, term, reason, writeId, refusal, true);
         }
 
-        /** Where no node has refused. */
         public Failed(Failure failure, int node, long term, String reason, WriteId writeId) {
             this(failure, node, term, reason, writeId, Outcome.OUTCOME_UNSPECIFIED);
         }
     }
 
-    /** The two ways of not knowing success, and the one of asking the impossible. */
+    /** What is known about an operation that did not report success. */
     enum Failure {
         /** Certainly not done, and will not be: each attempt was refused before an append, or there was none. */
         NOT_DONE,
         /** The write may have taken effect, or may still. */
         UNKNOWN,
-        /** Certainly not done: no node would take it, or the caller is denied, which {@link Failed#refusal} then says. */
+        /** Certainly not done: the request is invalid, or the caller is denied, which {@link Failed#refusal} then says. */
         INVALID
     }
 }

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Names writes: a session is opened when the first write wants one, each write gets the next number in it, and waits
- * while the window is full. A write that may have reached a log keeps its name for ever; any other moves on to a new
- * session when its own is lost.
+ * Assigns request IDs to writes. The first write opens a session, and each write gets its next number, or waits while the window is full. A
+ * write that may have reached a log keeps its ID forever. Any other moves to a new session if its session is lost.
  */
 final class SessionNumbers {
-    /** Writes without a name, oldest first. */
+    /** Writes without a request ID, oldest first. */
     private final Set<Operation> unnumbered = new LinkedHashSet<>();
 
     private SessionOpened session;
@@ -36,7 +35,7 @@ final class SessionNumbers {
         unnumbered.add(operation);
     }
 
-    /** The writes that wait for a session, or for room in its window. */
+    /** The writes that wait for a session, or for a free number in its window. */
     List<Operation> waiting() {
         return List.copyOf(unnumbered);
     }
@@ -62,7 +61,7 @@ final class SessionNumbers {
         window = new NumberWindow(newSession.getWindow());
     }
 
-    /** Names as many waiting writes as the window has room for, and returns them. */
+    /** Assigns IDs to as many waiting writes as the window allows, and returns those writes. */
     List<Operation> number() {
         if (session == null || unnumbered.isEmpty() || !window.hasRoom()) {
             return List.of();
@@ -80,14 +79,14 @@ final class SessionNumbers {
         return numbered;
     }
 
-    /** A write of unknown outcome is asked for again. */
+    /** Reopens the number of a write that the user retries. */
     void asked(Operation operation) {
         if (isCurrent(operation)) {
             window.reopen(operation.writeId.number());
         }
     }
 
-    /** Whether the write has a name that is of no use, and may have another: no log can hold it under the old one. */
+    /** Whether the write's session is no longer current and it may get a new ID, because no log can have the old one. */
     boolean mayMove(Operation operation) {
         return operation.isRenamable() && !isCurrent(operation);
     }
@@ -100,12 +99,12 @@ final class SessionNumbers {
         }
     }
 
-    /** A write is done: sessions work. */
+    /** Resets the count of lost sessions after a successful write. */
     void done() {
         losses = 0;
     }
 
-    /** The cluster refused this write's name; if it is of the current session, that one is over. */
+    /** Abandons the current session if the cluster has refused one of its request IDs. */
     void lost(Operation operation) {
         if (isCurrent(operation)) {
             session = null;

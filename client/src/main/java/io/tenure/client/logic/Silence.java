@@ -5,25 +5,25 @@ import io.tenure.protocol.proto.ClientRequest.OperationCase;
 import java.util.List;
 
 /**
- * What it means that a node says nothing: it is gone, or slow, or the connection is none any more, or it was the client itself that
- * did not listen. Whoever waits asks others, and a late answer is as good as ever.
+ * Handles nodes that do not reply. The node may be down or slow, the connection may be dead, or the client itself may have been paused.
+ * Pending requests are retried on other nodes, and a late reply is still accepted.
  */
 final class Silence {
-    /** Silence, in time-outs of an attempt, after which a connection is taken for dead. */
+    /** A connection counts as dead after this many attempt timeouts without a reply. */
     static final int ATTEMPTS_MAX = 3;
-    /** The same for a handshake that is worth waiting for. */
+    /** How many attempt timeouts a handshake may take if {@link #isWorthWaitingFor} applies. */
     private static final int HANDSHAKE_ATTEMPTS_MAX = 5;
 
-    /** So late the client never is while it runs. */
+    /** A timer that fires this late means that the client was paused. */
     private static final long STANDSTILL_NANOS_MIN = 200_000_000;
-    /** In which what has arrived during a standstill is read. */
+    /** The grace period for reading replies that arrived during a pause. */
     private static final long LAST_LOOK_NANOS = 100_000_000;
 
     private final Delivery delivery;
     private final LeaderSearch search;
     private final long attemptTimeoutNanos;
 
-    /** When the last standstill ended, and how long it was. */
+    /** When the client's last pause ended. */
     private long awokeAtNanos = Long.MIN_VALUE;
 
     private long stoodStillNanos;
@@ -34,11 +34,10 @@ final class Silence {
         this.attemptTimeoutNanos = attemptTimeoutNanos;
     }
 
-    // ------------------------------------------------------------------ the client's own
 
     /**
-     * The process was stopped, say, or its host slept: nobody else is to blame for what came due meanwhile. Once in the time of an
-     * attempt, so that a client that is always late still notices who is gone.
+     * Detects that the client was paused, as by SIGSTOP or a suspended host, and postpones the nodes' timers. It does so at most once per
+     * attempt timeout, so that a client that is always late still detects dead nodes.
      */
     void noticeStandstill(long now, Timers timers) {
         Operation first = timers.first();
@@ -54,7 +53,7 @@ final class Silence {
         search.nodes().forEach(node -> node.excuse(stoodStillNanos + LAST_LOOK_NANOS));
     }
 
-    /** Whether an operation whose time has come goes on waiting, as its answer may be there and was not read yet. */
+    /** Extends an operation that timed out during a pause, because its reply may be waiting unread. Returns whether it did. */
     boolean excuses(long now, Operation operation, Timers timers) {
         if (now != awokeAtNanos || operation.state != State.IN_FLIGHT) {
             return false;
@@ -66,16 +65,15 @@ final class Silence {
         return true;
     }
 
-    /** What to add to how long an operation took, if the client itself is a part of the reason. */
+    /** Returns a suffix for the timeout message if the client was paused during the operation. */
     String ownPart(Operation operation) {
         return operation.startedAtNanos < awokeAtNanos
                 ? ", during which the client itself was paused for " + Outcomes.millis(stoodStillNanos)
                 : "";
     }
 
-    // ------------------------------------------------------------------ the nodes'
 
-    /** Does what the silence of nodes asks for now. */
+    /** Runs the due timers of all nodes. */
     void judge(long now) {
         for (int i = 0; i < search.nodes().size(); i++) {
             Node node = search.nodes().get(i);
@@ -91,7 +89,7 @@ final class Silence {
         }
     }
 
-    /** A handshake, or any answer, has not come in its time. */
+    /** Handles a handshake or connection that has timed out. */
     private void overdue(long now, Node node) {
         search.timedOut(now, node, true);
         boolean isConnecting = node.state == Node.State.CONNECTING;
@@ -117,15 +115,12 @@ final class Silence {
         }
     }
 
-    /** It may be slow, not gone: then each new connection would be given up as this one. Others are asked meanwhile all the same. */
+    /** A slow node would time out on every new connection, so its handshake gets longer. Other nodes are tried meanwhile. */
     private static boolean isWorthWaitingFor(Node node) {
         return node.isAskedItself() || node.failures > 0;
     }
 
-    /**
-     * A node that was asked says nothing at all: its host may be gone, which no connection tells. Whoever waits for it asks the
-     * others.
-     */
+    /** Retries a silent node's requests on other nodes. Its host may be down, which TCP does not report. */
     private void muted(long now, Node node) {
         node.muteAtNanos = Node.NEVER;
         List<Attempt> unanswered = node.unanswered();
@@ -146,9 +141,8 @@ final class Silence {
     }
 
     /**
-     * The first request after a long pause got no answer. Firewalls forget connections that are idle, and tell nobody: then the node
-     * is well, and so are those behind the other idle connections. New ones cost a moment; a request that is sent again takes effect
-     * once.
+     * Replaces all idle connections after the first request on one of them got no reply. A firewall may have silently dropped them while
+     * the nodes are healthy. Reconnecting is cheap, and a retried request takes effect only once.
      */
     private void doubted(long now, Node node) {
         node.doubtAtNanos = Node.NEVER;

@@ -17,39 +17,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one watch asks next, and what it tells of each answer. Where no log reaches back far enough it lists its keys, page by page.
- * Pages are of different states; so before one is told, the keys before it are brought up to its index by their changes. All that was
- * told is then one state, and the log has to last only from one page to the next. One thread at a time.
+ * Decides a watch's next request, and what to report from each reply. If the needed log entries have been compacted, it lists the keys page
+ * by page. Pages are read at different indexes, so before it reports a page, it replays the changes of the earlier keys up to that page's
+ * index. The watcher thus always has a consistent state, and the log only has to last from one page to the next. One thread at a time.
  */
 public final class WatchLogic {
-    /** In the place of an index: the keys have to be listed. */
+    /** Used instead of an index while the keys still have to be listed. */
     public static final long UNLISTED = -1;
 
     /**
-     * What the watcher is told.
+     * An update for the watcher.
      *
-     * @param startsOver whether it is to forget all that it knows first
-     * @param isResync whether it is a part of a listing
-     * @param index it knows the state there afterwards; {@link #UNLISTED} while a listing goes on
+     * @param startsOver whether the watcher must first discard its state
+     * @param isResync whether the update is part of a listing
+     * @param index the log index of the watcher's state afterwards, or {@link #UNLISTED} while a listing continues
      */
     public record Told(List<KeyState> changes, boolean startsOver, boolean isResync, long index) {}
 
     private final KeySpan span;
     private final int pageKeys;
     private final int waitMillis;
-    /** The revision of each key as it was told; null if that is not remembered. */
+    /** The last reported revision of each key, or null if this watch does not track them. */
     private final TreeMap<ByteString, Long> known;
 
     private long index;
-    /** While keys are listed, those before this one are told up to {@link #index}; else null. */
+    /** During a listing, the keys before this one have been reported up to {@link #index}. Otherwise null. */
     private ByteString listedTo;
-    /** Waits until the keys before it have caught up; else null. */
+    /** A page that is held back until the earlier keys have caught up with its index, or null. */
     private ClientReply page;
 
     /**
-     * Begins after {@code index}.
+     * Starts after {@code index}.
      *
-     * @param remembers whether listings tell differences only; for a watcher that begins {@link #UNLISTED} and knows nothing
+     * @param remembers whether later listings report only differences; the watcher must start empty, at {@link #UNLISTED}
      */
     public WatchLogic(KeySpan span, long index, boolean remembers, int pageKeys, int waitMillis) {
         this.span = span;
@@ -60,7 +60,7 @@ public final class WatchLogic {
         listedTo = index == UNLISTED ? span.getStart() : null;
     }
 
-    /** The same until it is answered. */
+    /** Returns the next request, which stays the same until {@link #onReply}. */
     public ClientRequest request() {
         if (listedTo != null && page == null) {
             return ClientRequest.newBuilder()
@@ -79,7 +79,7 @@ public final class WatchLogic {
         return ClientRequest.newBuilder().setWatch(watch).build();
     }
 
-    /** Takes the answer to {@link #request}; null if there is nothing to tell yet. */
+    /** Handles the reply to {@link #request}. Returns null if there is nothing to report yet. */
     public Told onReply(ClientReply reply) {
         if (reply.getWatch().getCompacted()) {
             index = UNLISTED;
@@ -117,7 +117,7 @@ public final class WatchLogic {
         List<KeyState> differences = new ArrayList<>();
         for (KeyState key : found) {
             Long told = gone.remove(key.getKey());
-            // Before the switch of formats there are no revisions to go by.
+            // Keys have no revisions to compare before the format upgrade.
             if (told == null || told == 0 || told != key.getVersion().getRevision()) {
                 differences.add(key);
             }

@@ -1,10 +1,10 @@
 package io.tenure.client.logic;
 
 /**
- * Names one write for ever: sent again under the same name it takes effect once.
+ * A write's request ID. A write that is retried with the same ID takes effect only once.
  *
  * @param session issued by a leader, never 0
- * @param birthIndex issued with the session
+ * @param birthIndex the log index at which the session was opened
  * @param number of the write within the session, from 1
  */
 public record WriteId(long session, long birthIndex, long number) {}

@@ -21,10 +21,10 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Applier implements Stage {
     private static final int BATCHES_A_TURN = 64;
 
-    /** Entries whose keys are looked for together. */
+    /** The number of entries whose keys are prefetched together. */
     private static final int ENTRIES_AHEAD = Slabs.GROUP;
 
-    /** A node that is far behind its leader is sent full messages. */
+    /** A smaller batch means that the node has caught up, because a node that is far behind receives full batches. */
     private static final int CATCHING_UP_ENTRIES_MIN = 1024;
 
     private static final int CLEANING_STEPS = 16;
@@ -66,7 +66,7 @@ public final class Applier implements Stage {
         void applied(long firstIndex, List<Entry> entries, boolean leader);
     }
 
-    /** Makes an applier; {@code replies} has room for an answer to every ticket there can be. */
+    /** {@code replies} must have capacity for a response to every request that can be pending. */
     public Applier(
             StateMachine store,
             Clock clock,
@@ -100,7 +100,7 @@ public final class Applier implements Stage {
         return store.isLoading() || (batches.isEmpty() && orderedHash.get() == null) ? 0 : 1;
     }
 
-    /** A snapshot that is closed leaves much to clean. That takes a small share of the processor, unless the memory is needed. */
+    /** Compacts the garbage that builds up during a snapshot. It pauses between steps to save CPU, unless memory is short. */
     private int clean() {
         boolean isUrgent = store.isShortOfMemory();
         if (isUrgent || cleanAtNanos == NEVER || clock.nanoTime() - cleanAtNanos >= 0) {
@@ -124,12 +124,12 @@ public final class Applier implements Stage {
         return "applier";
     }
 
-    /** Replaces any job that still waits for its index. The index is met if no later entry has been queued yet. Any thread. */
+    /** Schedules a hash, replacing any job that still waits. The job can run only if no entry after its index is queued yet. Any thread. */
     public void orderHash(HashJob job) {
         orderedHash.set(job);
     }
 
-    /** Only between batches, because inside one the store is ahead of its applied index. */
+    /** Call it only between batches, because during a batch the store is ahead of its applied index. */
     private void takeHashOrder() {
         if (orderedHash.get() != null) {
             dueHash = orderedHash.getAndSet(null);
@@ -185,7 +185,7 @@ public final class Applier implements Stage {
         return true;
     }
 
-    /** Applies committed entries in order; by recovery, before any turn. */
+    /** Applies committed entries without pausing. Recovery calls it before the stage runs. */
     public void apply(long firstIndex, List<Entry> entries) {
         entriesDone = 0;
         do {
@@ -202,7 +202,7 @@ public final class Applier implements Stage {
                 prefetch(entries, entriesDone);
             }
             long index = firstIndex + entriesDone;
-            // A snapshot may have brought more than it was loaded for.
+            // The loaded snapshot may be newer than the requested one, and already include this entry.
             if (index > store.appliedIndex() && !continueEntry(index, entries.get(entriesDone))) {
                 return false;
             }
@@ -235,7 +235,7 @@ public final class Applier implements Stage {
     private void orderSnapshot(ApplyBatch batch) {
         if (batch.snapshot() != null) {
             SnapshotHeader header = batch.snapshot().header().withStoreState(store.switchIndex(), store.cluster());
-            // After a snapshot that brought more than it was loaded for, the state is not the one that was asked for.
+            // If a newer snapshot was loaded meanwhile, the store is already past the requested index.
             boolean isAsked = header.last().index() == store.appliedIndex();
             order(
                     isAsked

@@ -11,24 +11,24 @@ import java.util.Arrays;
  */
 final class Bucket {
     static final long EMPTY = 0;
-    /** No record has this place. */
+    /** A tombstone. No record has this position. */
     static final long DEAD = 1;
 
     private static final long PLACE = (1L << Slabs.PLACE_BITS) - 1;
     private static final int SLOTS_A_CACHE_LINE = 8;
     private static final int SLOTS_MIN = 16;
-    /** What one takes that holds no key. */
+    /** The size of an empty bucket. */
     static final long EMPTY_BYTES = SLOTS_MIN * Long.BYTES;
 
     private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(long[].class);
 
-    /** How many first bits all hashes share. */
+    /** The number of leading bits that all hashes in this bucket share. */
     final int depth;
-    /** Images that were taken before this was made or last changed. For the writer alone. */
+    /** How many table images had been taken when this bucket was created or last changed. Only the writer uses it. */
     long imagesBefore;
 
     private final long[] slots;
-    /** Living and dead. */
+    /** The number of slots that hold a key or a tombstone. */
     private int used;
 
     private int living;
@@ -52,9 +52,9 @@ final class Bucket {
         return slot & PLACE;
     }
 
-    /** Where to look first for a hash; then at {@link #next} until a slot is empty. */
+    /** Returns the first slot to probe for a hash. Probing continues with {@link #next} until a slot is empty. */
     int home(long hash) {
-        // The bits that a slot has of the hash, but for those that all share.
+        // Use the hash bits that a slot stores, without the prefix that the whole bucket shares.
         long own = ((hash & ~PLACE) << depth) >>> Integer.SIZE;
         return (int) ((own * slots.length) >>> Integer.SIZE);
     }
@@ -63,18 +63,18 @@ final class Bucket {
         return at + 1 == slots.length ? 0 : at + 1;
     }
 
-    /** Any thread: with all that was written before it. */
+    /** Reads a slot with acquire semantics, so that its record is visible. Any thread. */
     long slot(int at) {
         return (long) SLOTS.getAcquire(slots, at);
     }
 
-    /** Loads the slots that a search for this hash mostly ends in; what is returned means nothing. Any thread. */
+    /** Loads the hash's likely slots into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
     int prefetch(long hash) {
         int at = home(hash);
         return (int) (slots[at] + slots[Math.min(at + SLOTS_A_CACHE_LINE, slots.length - 1)]);
     }
 
-    /** Place of the first record that may be of this hash; {@link #EMPTY} if there is none. For readers it may be out of date. */
+    /** Returns the position of the first record that may match the hash, or {@link #EMPTY}. A reader may get a stale position. */
     long likelyPlace(long hash) {
         int at = home(hash);
         while (slots[at] != EMPTY && !mayHold(slots[at], hash)) {
@@ -91,12 +91,11 @@ final class Bucket {
         return living;
     }
 
-    /** Whether there is a place for one more key. */
     boolean hasRoom() {
         return 4 * (used + 1) <= 3 * slots.length;
     }
 
-    /** Whether so many keys were deleted that a smaller one should take its place. */
+    /** Whether so many keys were deleted that the bucket should shrink. */
     boolean isSparse() {
         return slots.length > SLOTS_MIN && 5 * living < 2 * slots.length;
     }
@@ -110,7 +109,7 @@ final class Bucket {
         living--;
     }
 
-    /** Takes an empty or a dead slot. */
+    /** Fills a slot that is empty or holds a tombstone. */
     void add(int at, long hash, long place) {
         used += slots[at] == EMPTY ? 1 : 0;
         living++;
@@ -122,7 +121,7 @@ final class Bucket {
         return slots.clone();
     }
 
-    /** Places of all records to which {@code slots} lead, in no order. */
+    /** Returns the positions of all records that {@code slots} point to, unordered. */
     static long[] placesIn(long[] slots) {
         long[] places = new long[slots.length];
         int count = 0;
@@ -134,7 +133,7 @@ final class Bucket {
         return Arrays.copyOf(places, count);
     }
 
-    /** The living keys with room for more. */
+    /** Returns a copy without tombstones, sized for the current keys with some spare slots. */
     Bucket resized(long imagesTaken) {
         Bucket resized = withRoom(depth, imagesTaken, living);
         for (long slot : slots) {
@@ -143,7 +142,7 @@ final class Bucket {
         return resized;
     }
 
-    /** How many living keys have that bit set which the next level tells apart. */
+    /** Counts the keys that a split would move to the upper bucket. */
     int countOfUpperHalf() {
         int count = 0;
         for (long slot : slots) {
@@ -152,7 +151,7 @@ final class Bucket {
         return count;
     }
 
-    /** The living keys of one half, in a bucket made for {@code count}. */
+    /** Returns one of the two buckets of a split, sized for {@code count} keys. */
     Bucket half(boolean upper, int count, long imagesTaken) {
         Bucket half = withRoom(depth + 1, imagesTaken, count);
         for (long slot : slots) {
@@ -167,7 +166,7 @@ final class Bucket {
         return slot << depth < 0;
     }
 
-    /** Two thirds full. */
+    /** Creates a bucket that {@code count} keys fill to two thirds. */
     static Bucket withRoom(int depth, long imagesTaken, int count) {
         return new Bucket(depth, imagesTaken, new long[Math.max(SLOTS_MIN, count + count / 2 + 1)]);
     }

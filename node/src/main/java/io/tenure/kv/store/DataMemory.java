@@ -2,21 +2,21 @@ package io.tenure.kv.store;
 
 /** Accounts for the memory of keys and values, independently of how they are stored. Any thread may call it. */
 public interface DataMemory {
-    /** What all of them take, in a measure in which members with the same data count the same. */
+    /** Returns the memory of all keys and values. Members with the same data report the same number. */
     long dataBytes();
 
     /**
-     * What they may come to on this node, in the same measure; {@link Long#MAX_VALUE} if nobody looks. Changes while others of
-     * their traces, as values that a snapshot still needs, take of the same memory.
+     * Returns this node's limit for {@link #dataBytes}, or {@link Long#MAX_VALUE} if there is none. The limit drops while overhead, such as
+     * old values that a snapshot still needs, uses the same memory.
      */
     long dataBytesMax();
 
-    /** What a new key adds with its value, both of so many bytes, at most. */
+    /** Returns the most memory that a new key and value of these lengths add. */
     long addedBytes(int keyLength, int valueLength);
 
-    /** Whether the key has a value of that length or more, so that the next one adds nothing. */
+    /** Whether the key's current value is at least this long, so that overwriting it adds no memory. */
     boolean holdsAsLong(byte[] key, int valueLength);
 
-    /** What a key of so many bytes adds when it gets a deadline. */
+    /** Returns the memory that a key of this length adds when it gets a TTL. */
     long deadlineBytes(int keyLength);
 }

@@ -4,12 +4,12 @@ import io.tenure.storage.entry.LineFormat;
 
 /** Estimates from samples how much escaping enlarges keys and values. One thread samples; any thread may read. */
 final class EscapeSample {
-    /** Odd, as keys and values come in turns. */
+    /** The sampling interval. It is odd because keys and values alternate, and both must be sampled. */
     private static final int EVERY = 61;
 
     private static final int LOOKED_AT_BYTES_MAX = 256;
 
-    /** Of the samples that tell what is written of late: a long past of text must not hide that. */
+    /** The window of the moving average, which keeps a long history of plain text from hiding recent binary data. */
     private static final int RECENT_BYTES = 16 << 10;
 
     private int untilNext;
@@ -30,7 +30,7 @@ final class EscapeSample {
         }
     }
 
-    /** 1 if nothing needs an escape. */
+    /** Returns the ratio of escaped size to raw size, which is 1 if nothing needs escaping. */
     double growth() {
         return growth;
     }

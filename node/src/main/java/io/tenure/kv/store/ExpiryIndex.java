@@ -10,28 +10,27 @@ import java.util.List;
  * against its pending entries. The thread that writes the store updates it; any thread may read it.
  */
 public final class ExpiryIndex {
-    /** What {@link #firstMillis} is if no key has a deadline. */
+    /** The expiry time of a key without a TTL, and the result of {@link #firstMillis} if no key has one. */
     public static final long NONE = 0;
 
-    /** Each key behind its deadline, whose highest byte comes first. */
+    /** Holds each key prefixed with its big-endian expiry time, so that keys sort by expiry. */
     private KeyTree tree = new KeyTree();
 
     private volatile long firstMillis = NONE;
 
-    /** The earliest, in cluster time. */
+    /** Returns the earliest expiry time, in cluster time. */
     public long firstMillis() {
         return firstMillis;
     }
 
-    /** Keys that have one. */
     public synchronized int size() {
         return tree.size();
     }
 
     /**
-     * Keys whose deadline has come, as {@link KeyValue}s without values.
+     * Returns expired keys, as {@link KeyValue}s without values.
      *
-     * @param after one that an earlier call has told, to go on behind it; null to begin with the earliest
+     * @param after a key from an earlier call to continue after, or null to start with the earliest
      */
     public synchronized List<byte[]> due(long nowMillis, byte[] after, int countMax) {
         int from = 0;
@@ -45,7 +44,7 @@ public final class ExpiryIndex {
         return due;
     }
 
-    /** The key had one deadline, and has another; either may be {@link #NONE}. */
+    /** Changes a key's expiry time. Either time may be {@link #NONE}. */
     synchronized void move(byte[] key, long fromMillis, long toMillis) {
         if (fromMillis != NONE) {
             tree.remove(behind(fromMillis, key));
@@ -61,12 +60,12 @@ public final class ExpiryIndex {
         firstMillis = NONE;
     }
 
-    /** Writer's thread. */
+    /** Only the writing thread may call this. */
     long dataBytes() {
         return tree.dataBytes();
     }
 
-    /** Writer's thread. */
+    /** Only the writing thread may call this. */
     long heldBytes() {
         return tree.heldBytes();
     }

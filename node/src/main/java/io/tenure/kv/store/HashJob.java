@@ -15,7 +15,7 @@ public final class HashJob {
 
     private static final int STEP_BYTES = 256 << 10;
 
-    /** The last three are final. */
+    /** A job ends in one of the last three states. */
     public enum State {
         WAITING,
         HASHING,

@@ -10,13 +10,13 @@ import java.util.Arrays;
  * array is rarely replaced, so the GC has little to copy. Not thread-safe.
  */
 final class KeyPage {
-    /** What a key takes beside its bytes. */
+    /** The overhead of a key: its offset and its length. */
     static final int BESIDE_KEY_BYTES = 2 * Character.BYTES;
 
-    /** Of a page that is full. */
+    /** The size of a full page. */
     static final int BYTES = 2048;
 
-    /** So many fit however long they are. */
+    /** A page accepts this many keys even if they exceed its size. */
     private static final int KEYS_MIN = 4;
 
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
@@ -41,11 +41,11 @@ final class KeyPage {
         return count < KEYS_MIN || usedBytes() + BESIDE_KEY_BYTES + keyLength <= BYTES;
     }
 
-    /** The place of that key, or {@code -place - 1} of where it belongs. */
+    /** Returns the key's position, or {@code -insertionPoint - 1} if it is absent. */
     int search(byte[] key, int from, int to) {
         int low = 0;
         int high = count - 1;
-        // The last one first: the keys of a snapshot ascend, as do deadlines.
+        // Try the last key first, because snapshot keys and expiry times arrive in ascending order.
         for (int middle = high; low <= high; middle = (low + high) >>> 1) {
             int start = startOf(middle);
             int order = Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to);
@@ -61,19 +61,18 @@ final class KeyPage {
         return -low - 1;
     }
 
-    /** Whether it has keys, and all come before that one. */
+    /** Whether the page is not empty, and all its keys sort before the given one. */
     boolean endsBefore(byte[] key, int from, int to) {
         int start = count == 0 ? -1 : startOf(count - 1);
         return start >= 0 && Arrays.compareUnsigned(bytes, start, start + lengthAt(start), key, from, to) < 0;
     }
 
-    /** A copy. */
+    /** Returns a copy of the key. */
     byte[] key(int place) {
         int start = startOf(place);
         return Arrays.copyOfRange(bytes, start, start + lengthAt(start));
     }
 
-    /** Grows if it has no room. */
     void insert(int place, byte[] key, int from, int to) {
         int needed = usedBytes() + BESIDE_KEY_BYTES + to - from;
         if (needed > bytes.length) {
@@ -113,7 +112,7 @@ final class KeyPage {
         shrink();
     }
 
-    /** Puts the keys of {@code source} from one place up to another behind its own. */
+    /** Appends the keys of {@code source} at positions {@code from} (inclusive) to {@code to} (exclusive). */
     void append(KeyPage source, int from, int to) {
         for (int place = from; place < to; place++) {
             int start = source.startOf(place);
@@ -121,10 +120,10 @@ final class KeyPage {
         }
     }
 
-    /** Drops the keys from that place on. */
+    /** Drops the keys from that position on. */
     void cutAt(int place) {
         if (place == count - 1) {
-            remove(place); // As whenever the keys of a snapshot have filled a page.
+            remove(place); // The common case while a snapshot loads.
             return;
         }
         KeyPage before = new KeyPage();
@@ -135,7 +134,7 @@ final class KeyPage {
         shrink();
     }
 
-    /** Never holds much more than twice what it uses, however keys are deleted. */
+    /** Keeps the array at most about twice as large as its contents. */
     private void shrink() {
         int used = usedBytes();
         if (bytes.length > Math.max(BYTES, used) || 9 * used < 4 * bytes.length) {
@@ -150,7 +149,7 @@ final class KeyPage {
         bytes = other;
     }
 
-    /** How far from the back a key's length lies. */
+    /** Returns the distance of a key's length prefix from the end of the array. */
     private int depthOf(int place) {
         return (char) CHARS.get(bytes, place * Character.BYTES);
     }

@@ -39,27 +39,27 @@ import java.util.concurrent.atomic.AtomicInteger;
  * loads it and then calls {@link #get} sees all earlier writes.
  */
 final class KeyTable {
-    /** In the place of the deadline of a key that was not there. */
+    /** Returned instead of the previous expiry time if the key did not exist. */
     static final long ABSENT = -1;
 
-    /** More living keys make two buckets of one. */
+    /** A full bucket with at least this many keys is split instead of grown. */
     private static final int SPLIT_KEYS = 1 << 10;
-    /** Of the memory, for each key that is expected: a number that is wrong by damage must not fill it with empty slots. */
+    /** Limits {@link #expect} to one key per this much memory, so that a corrupt count cannot fill the heap with empty slots. */
     private static final int EXPECTED_KEY_BYTES_MIN = 100;
 
-    /** Of the keys of a bucket: fewer in one half, and to split it gains nothing. */
+    /** A split is pointless unless each half gets more than 1/8 of the keys. */
     private static final int HALF_SHARE_MIN = 8;
 
-    /** Keys for each place of the directory, at least: hashes that begin alike by somebody's design must not blow it up. */
+    /** The directory doubles only with this many keys per slot, so that crafted hash prefixes cannot inflate it. */
     private static final int KEYS_A_PLACE = 128;
 
-    /** Records that are moved for each one that is written, at most. */
+    /** The most records that compaction moves per write. */
     private static final int MOVED_A_WRITE = 4;
 
-    /** Memory that slabs may take for nothing as long as nobody needs it. */
+    /** The garbage that slabs may hold while memory is plentiful. */
     private static final long SPARE_BYTES_MAX = 128 << 20;
 
-    /** What a key takes beside its record: slots are two thirds full at least, and a snapshot lists its place. */
+    /** A key's overhead besides its record: its share of the slots, and its position in a snapshot's list. */
     private static final int BESIDE_RECORD_BYTES = 22;
 
     private static final VarHandle BUCKETS = MethodHandles.arrayElementVarHandle(Bucket[].class);
@@ -67,21 +67,20 @@ final class KeyTable {
 
     @FunctionalInterface
     interface Hashing {
-        /** Hash of the key that lies there. */
         long of(byte[] bytes, int from, int length);
     }
 
     private final Hashing hashing;
     private final MemoryBounds bounds;
-    /** A power of two of them; neighbours may be the same one. */
+    /** The length is a power of two. Adjacent slots may point to the same bucket. */
     private volatile Bucket[] directory;
 
     private volatile Slabs slabs;
     private int size;
     private long imagesTaken;
-    /** Images whose buckets somebody may still read. */
+    /** The images that have not yet read all their buckets. */
     private final List<Image> unread = new ArrayList<>();
-    /** Images whose records somebody still reads, though perhaps no bucket any more. */
+    /** The number of open images. An image still reads records after it has read all buckets. */
     private final AtomicInteger recordsRead = new AtomicInteger();
 
     private boolean slabsAreShown;
@@ -90,36 +89,35 @@ final class KeyTable {
     private int movesDue;
     private final long[] places = new long[Slabs.GROUP];
     private final long[] hashes = new long[Slabs.GROUP];
-    /** Of no meaning: to use what {@link #prefetch} loads keeps the compiler from leaving it out. */
+    /** Accumulates what {@link #prefetch} loads, only so that the compiler cannot remove the loads. */
     private int unusedLoads;
 
     private long slotCount;
     private long dataBytes;
     private long sharedBytes;
 
-    /** Makes an empty table for as much as anybody wants. */
     KeyTable() {
         this(MemoryBounds.NONE, KeyHash::of);
     }
 
-    /** Makes an empty table, which takes more than {@code bounds} have if it is given that. */
+    /** Creates an empty table. {@code bounds} guide compaction, but the table does not enforce them. */
     KeyTable(MemoryBounds bounds, Hashing hashing) {
         this.bounds = bounds;
         this.hashing = hashing;
         clear();
     }
 
-    /** So much of the memory for data is taken by others. */
+    /** Sets how much of the data memory other structures use. */
     void share(long bytes) {
         sharedBytes = bytes;
     }
 
-    /** Whether cleaning waits for as long as there is memory. */
+    /** Sets whether compaction is deferred for as long as memory allows. */
     void putOffCleaning(boolean waits) {
         cleaningWaits = waits;
     }
 
-    /** Makes the buckets for about so many keys at once, so that none has to grow while they come. Only for an empty table. */
+    /** Presizes an empty table for about this many keys. */
     void expect(long keys) {
         int count = (int) Math.min(Integer.MAX_VALUE, Math.min(keys, bounds.dataBytesMax() / EXPECTED_KEY_BYTES_MIN));
         int depth = Integer.SIZE - Integer.numberOfLeadingZeros(count / SPLIT_KEYS);
@@ -129,12 +127,12 @@ final class KeyTable {
         directory = all;
     }
 
-    /** Forgets all keys; images keep what they hold. */
+    /** Removes all keys. Open images are not affected. */
     void clear() {
         Bucket first = new Bucket(0, imagesTaken);
-        // In this order: a reader that takes an old place to the new slabs looks at the directory after that.
+        // Replace the directory first: a reader that looks up an old position in the new slabs rechecks the directory.
         directory = new Bucket[] {first};
-        // What they show does not change any more.
+        // The old buckets never change again, so images need no copies of them.
         unread.clear();
         slabs = new Slabs(bounds.regionBytes());
         slabsAreShown = false;
@@ -148,7 +146,7 @@ final class KeyTable {
         return size;
     }
 
-    /** What keys and values take with the slack that is allowed: the same wherever the same is held. Writer's thread. */
+    /** Returns the memory of keys and values, including the garbage allowance. It depends only on the data. Writer's thread. */
     long dataBytes() {
         return dataBytes;
     }
@@ -158,15 +156,15 @@ final class KeyTable {
         return BESIDE_RECORD_BYTES + Slabs.bytesWithSlack(keyLength, valueLength);
     }
 
-    /** What is really taken, also by what images alone show. Writer's thread. */
+    /** Returns the memory actually in use, including slabs that only images retain. Writer's thread. */
     long heldBytes() {
         noteImages();
         return slabs.heldBytes() + slotCount * Long.BYTES;
     }
 
     /**
-     * What is taken beyond {@link #dataBytes}. What is held for nothing counts only while somebody reads an image, which keeps it: else it is
-     * soon cleaned. Writer's thread.
+     * Returns the overhead beyond {@link #dataBytes}. Garbage counts only while an image retains it, because otherwise it is soon
+     * compacted. Writer's thread.
      */
     long besideBytes() {
         noteImages();
@@ -181,29 +179,28 @@ final class KeyTable {
         }
     }
 
-    /** The key and its value, in an array of their own as {@link KeyValue} says; null if it is absent. */
+    /** Returns a copy of the key and its value as a {@link KeyValue}, or null if the key is absent. */
     byte[] get(long hash, byte[] key) {
         return read(hash, key, Slabs::keyValue);
     }
 
-    /** The same without its value. */
+    /** Like {@link #get}, but copies only the key, its revision and its expiry time. */
     byte[] getStamped(long hash, byte[] key) {
         return read(hash, key, Slabs::stampedKey);
     }
 
-    /** Length of the key's value, -1 if it is absent. */
+    /** Returns the stored length of the key's value, including any expiry time, or -1 if the key is absent. */
     int valueLength(long hash, byte[] key) {
         Integer length = read(hash, key, Slabs::valueLength);
         return length == null ? -1 : length;
     }
 
-    /** The same without the bytes of a deadline. */
+    /** Like {@link #valueLength}, but without the bytes of the expiry time. */
     int ownValueLength(long hash, byte[] key) {
         Integer length = read(hash, key, Slabs::ownValueLength);
         return length == null ? -1 : length;
     }
 
-    /** What is wanted of a record. */
     private interface Part<T> {
         T of(byte[] slab, int offset);
     }
@@ -239,9 +236,8 @@ final class KeyTable {
     }
 
     /**
-     * Loads what {@link #set} of these hashes, {@link Slabs#GROUP} at most, will look at. Buckets, slots and records lie anywhere in memory,
-     * and a processor waits for many of them together about as long as for one: but only if no load or branch needs what
-     * another load brings. Hence a short loop for each link of the chain.
+     * Loads into the CPU cache what {@link #set} needs for up to {@link Slabs#GROUP} hashes. A CPU overlaps cache misses only if the loads
+     * are independent, so buckets, slots and records each get their own loop.
      */
     void prefetch(long[] keyHashes, int count) {
         prefetchSlots(keyHashes, count);
@@ -255,7 +251,7 @@ final class KeyTable {
         }
     }
 
-    /** The same for {@link #get}, on any thread; overwrites the hashes. What it finds may be out of date, and is only touched. */
+    /** Like {@link #prefetch}, but for {@link #get} on any thread. It overwrites the hashes. Stale positions are harmless here. */
     void prefetchForReads(long[] keyHashes, int count) {
         prefetchSlots(keyHashes, count);
         for (int i = 0; i < count; i++) {
@@ -280,7 +276,7 @@ final class KeyTable {
         unusedLoads += loaded;
     }
 
-    /** Sets the key of a {@link KeyValue}, whose hash is {@code hash}; returns as the other {@code set}. */
+    /** Stores a {@link KeyValue}. Returns the key's previous expiry time, or {@link #ABSENT}. */
     long set(long hash, byte[] keyValue) {
         int keyEnd = KeyValue.valueStart(keyValue);
         return set(
@@ -294,7 +290,7 @@ final class KeyTable {
                 KeyValue.deadlineMillis(keyValue));
     }
 
-    /** Sets a key, whose hash is {@code hash}; it and its value lie in {@code bytes}. Returns its deadline before, or {@link #ABSENT}. */
+    /** Stores a key and value that are ranges of {@code bytes}. Returns the key's previous expiry time, or {@link #ABSENT}. */
     long set(
             long hash,
             byte[] bytes,
@@ -344,7 +340,7 @@ final class KeyTable {
         }
     }
 
-    /** Deletes a key; whether it was there. */
+    /** Deletes a key, and returns whether it existed. */
     boolean delete(long hash, byte[] key) {
         Bucket bucket = bucketOf(hash);
         int at = bucket.home(hash);
@@ -372,7 +368,7 @@ final class KeyTable {
         return Bucket.mayHold(slot, hash) && Slabs.hasKey(slabs.slabOf(place), slabs.offsetOf(place), bytes, from, to);
     }
 
-    /** No slot leads there any more. */
+    /** Frees a record that no slot points to any more. */
     private void drop(long place) {
         byte[] slab = slabs.slabOf(place);
         int offset = slabs.offsetOf(place);
@@ -381,13 +377,13 @@ final class KeyTable {
     }
 
     /**
-     * Moves some records out of a slab that is mostly dead, if too much is held for nothing; whether it did. Not while an image is
-     * open: each bucket would be kept for it.
+     * Moves some live records out of a sparse slab if there is too much garbage, and returns whether it did. It waits while an image is
+     * reading buckets, because each changed bucket would have to be copied.
      */
     boolean cleanSome() {
         noteImages();
         long leftBytes = bounds.dataBytesMax() - dataBytes - sharedBytes;
-        // What is counted as data has the usual slack in it.
+        // dataBytes already includes the usual garbage allowance.
         long spareBytes = cleaningWaits
                 ? leftBytes + Math.min(leftBytes, slabs.usualSlackBytes())
                 : Math.min(SPARE_BYTES_MAX, leftBytes / 2);
@@ -422,7 +418,7 @@ final class KeyTable {
         return (Bucket) BUCKETS.getAcquire(all, placeOf(all, hash));
     }
 
-    /** The first bits of the hash, as many as number the places. */
+    /** Returns the directory index, which is the leading bits of the hash. */
     private static int placeOf(Bucket[] all, long hash) {
         return (int) ((hash >>> 1) >>> Long.numberOfLeadingZeros(all.length));
     }
@@ -432,7 +428,7 @@ final class KeyTable {
         return !unread.isEmpty();
     }
 
-    /** Before a bucket changes: what images show of it is kept for them. A copy lives for a short time, unlike the bucket. */
+    /** Copies a bucket's slots for open images before it changes. The images get the copy, so that the new array is short-lived. */
     private void keepForImages(Bucket bucket, long hash) {
         if (bucket.imagesBefore == imagesTaken) {
             return;
@@ -448,7 +444,7 @@ final class KeyTable {
         bucket.imagesBefore = imagesTaken;
     }
 
-    /** The bucket for this hash, with the same keys and room for one more. */
+    /** Grows or splits a full bucket, and returns the bucket to insert this hash into. */
     private Bucket withRoom(Bucket full, long hash) {
         int upper = full.living() < SPLIT_KEYS ? 0 : full.countOfUpperHalf();
         boolean isSplit = Math.min(upper, full.living() - upper) > full.living() / HALF_SHARE_MIN;
@@ -483,7 +479,7 @@ final class KeyTable {
         return more;
     }
 
-    /** Has all places lead to the bucket whose hashes begin as this one. */
+    /** Points all directory slots with the bucket's hash prefix to it. */
     private void publish(Bucket bucket, long hash) {
         Bucket[] all = directory;
         int count = all.length >>> bucket.depth;
@@ -501,7 +497,7 @@ final class KeyTable {
         return at;
     }
 
-    /** What is held now, whatever is set later; to be closed. Called by the writer. */
+    /** Returns a point-in-time view, which the caller must close. Writer's thread. */
     Image image() {
         imagesTaken++;
         recordsRead.incrementAndGet();
@@ -511,7 +507,7 @@ final class KeyTable {
         return image;
     }
 
-    /** The directory of an image and, by the first place of a bucket, its slots if it has changed since. */
+    /** An image's directory, and the saved slots of each bucket that has changed since, at that bucket's first directory index. */
     private static final class Untaken {
         private final Bucket[] buckets;
         private final long[][] kept;
@@ -525,7 +521,7 @@ final class KeyTable {
     /** A point-in-time view of all records. Confined to the thread that reads it. */
     final class Image implements AutoCloseable {
         private final long number;
-        /** Null once all buckets were taken. Written by the reader. */
+        /** The reader sets it to null once it has read all buckets. */
         private volatile Untaken untaken;
 
         private final Slabs shown = slabs;
@@ -544,7 +540,7 @@ final class KeyTable {
             return count;
         }
 
-        /** The places of all records in the next bucket, in no order; null after the last one. */
+        /** The positions of all records in the next bucket, in no order; null after the last one. */
         long[] takeBucket() {
             Untaken shared = untaken;
             if (shared == null) {
@@ -552,7 +548,7 @@ final class KeyTable {
             }
             Bucket bucket = shared.buckets[next];
             long[] slots = bucket.copySlots();
-            // If one of them is newer than the image, then what stood there was kept before.
+            // If the copy saw a write made after the image, the writer had saved the old slots before that write.
             VarHandle.acquireFence();
             long[] before = (long[]) KEPT.getAcquire(shared.kept, next);
             next += shared.buckets.length >>> bucket.depth;
@@ -566,7 +562,7 @@ final class KeyTable {
             return untaken == null;
         }
 
-        /** Has the slots of a bucket that is about to change for the first time since. Writer's thread. */
+        /** Saves the slots of a bucket before its first change since this image was taken. Writer's thread. */
         private void keep(Bucket bucket, long hash, long[] slots) {
             Untaken shared = untaken;
             if (shared != null) {
@@ -575,22 +571,21 @@ final class KeyTable {
             }
         }
 
-        /** For a long for each key. */
+        /** Creates a list with one element per key. */
         LongList newList() {
             return new LongList(count, shown.slabBytesMax());
         }
 
-        /** The slab of a place. */
         byte[] slabOf(long place) {
             return shown.slabOf(records, place);
         }
 
-        /** The key there, as a {@link KeyValue} without a value. */
+        /** Returns the record's key, as a {@link KeyValue} without a value. */
         byte[] key(long place) {
             return Slabs.key(slabOf(place), offsetOf(place));
         }
 
-        /** The key and the value there, as a {@link KeyValue}. */
+        /** Returns the record's key and value, as a {@link KeyValue}. */
         byte[] keyValue(long place) {
             return Slabs.keyValue(slabOf(place), offsetOf(place));
         }
@@ -599,7 +594,7 @@ final class KeyTable {
             return shown.offsetOf(place);
         }
 
-        /** Nobody needs the buckets, nor the records. */
+        /** Lets the table free the buckets and records that only this image retains. */
         @Override
         public void close() {
             untaken = null;

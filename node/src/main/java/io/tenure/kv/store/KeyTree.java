@@ -10,10 +10,10 @@ import java.util.List;
  * that sees consistent values. Not thread-safe.
  */
 final class KeyTree {
-    /** The objects of a node, and its place in its parent. */
+    /** The overhead of a node: its objects, and the reference in its parent. */
     private static final int NODE_BYTES = 72;
 
-    /** A leaf has keys. Any other node has a bound between each two children: the least that a key of the right one can be. */
+    /** A leaf holds keys. An inner node holds separators, each of which is a lower bound for the keys of the child to its right. */
     private static final class Node {
         private final KeyPage page = new KeyPage();
         /** Null in a leaf. */
@@ -55,7 +55,7 @@ final class KeyTree {
         return root.size;
     }
 
-    /** The same wherever the same keys are held. */
+    /** Returns the accounted memory, which depends only on the keys and not on the shape of the tree. */
     long dataBytes() {
         return dataBytes;
     }
@@ -76,7 +76,10 @@ final class KeyTree {
         dataBytes += dataBytesOf(to - from);
     }
 
-    /** The last leaf, if the key follows all others and fits there, as nearly each of a snapshot does; else null. Counts it above that. */
+    /**
+     * The fast path for ascending keys. If the key fits at the very end, counts it in the last leaf's ancestors and returns that leaf.
+     * Otherwise returns null.
+     */
     private Node lastLeafFor(byte[] key, int from, int to) {
         Node last = root;
         while (!last.isLeaf()) {
@@ -91,7 +94,7 @@ final class KeyTree {
         return last;
     }
 
-    /** The leaf where the key belongs; counts it above that. Full nodes are split on the way down, so each parent can take a bound. */
+    /** Returns the key's leaf, and counts the key in its ancestors. Full nodes are split on the way down, so splits never cascade. */
     private Node leafWithRoom(byte[] key, int from, int to) {
         if (!root.page.hasRoom(to - from)) {
             Node above = new Node(false);
@@ -108,7 +111,7 @@ final class KeyTree {
             isAtEnd &= place == node.page.count();
             KeyPage page = node.children.get(place).page;
             if (!page.hasRoom(to - from)) {
-                // Keys that ascend leave full pages behind.
+                // For ascending keys, split at the end so that the left page stays full.
                 boolean ascends = isAtEnd && page.endsBefore(key, from, to);
                 split(node, place, ascends ? page.count() - 1 : page.count() / 2);
                 place = node.childFor(key, from, to);
@@ -142,7 +145,7 @@ final class KeyTree {
         heldBytes += parent.heldBytes() + left.heldBytes() + right.heldBytes();
     }
 
-    /** Removes a key that is there. */
+    /** The key must be present. */
     void remove(byte[] key) {
         remove(root, key);
         dataBytes -= dataBytesOf(key.length);
@@ -178,7 +181,7 @@ final class KeyTree {
         }
     }
 
-    /** Makes one of the child at that place and the next, unless it would soon be split again. */
+    /** Merges the child at that position with the next one, unless the result would soon be split again. */
     private void mergeIfSmall(Node parent, int place) {
         if (place < 0 || place >= parent.page.count()) {
             return;
@@ -214,7 +217,7 @@ final class KeyTree {
         return rank + (place < 0 ? -place - 1 : place);
     }
 
-    /** Copies of the keys from one rank up to another, in a list that is the caller's. */
+    /** Returns copies of the keys from {@code fromRank} (inclusive) to {@code toRank} (exclusive), in a mutable list. */
     List<byte[]> keys(int fromRank, int toRank) {
         List<byte[]> keys = new ArrayList<>();
         collect(root, fromRank, toRank, keys);

@@ -30,7 +30,7 @@ final class LongList {
         parts[part][at % partLength] = value;
     }
 
-    /** What stands before {@code end} is not needed any more. */
+    /** Frees the arrays that hold only elements before {@code end}. */
     void forgetBefore(int end) {
         for (int part = end / partLength - 1; part >= 0 && parts[part] != null; part--) {
             parts[part] = null;

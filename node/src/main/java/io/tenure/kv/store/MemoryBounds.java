@@ -9,10 +9,8 @@ package io.tenure.kv.store;
  * @param requestIdsMax how many request IDs the session table may hold
  */
 public record MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes, long requestIdsMax) {
-    /** For a node whose memory is not looked at. */
     public static final MemoryBounds NONE = new MemoryBounds(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-    /** Without a limit on request IDs. */
     public MemoryBounds(long dataBytesMax, long heldBytesMax, int regionBytes) {
         this(dataBytesMax, heldBytesMax, regionBytes, Long.MAX_VALUE);
     }

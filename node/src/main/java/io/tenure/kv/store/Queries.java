@@ -18,10 +18,10 @@ import java.util.List;
  * so a read is refused as BUSY while too many wait for the network. Confined to the applier's thread.
  */
 final class Queries {
-    /** Of the results that wait for the network; and of those of one batch, as writes wait behind them. */
+    /** Limits the results that wait for the network, and also those of one batch, because writes wait behind them. */
     private static final long RESULT_BYTES_MAX = 8 << 20;
 
-    /** What a key counts apart from its bytes: a small request can ask for thousands. */
+    /** The overhead charged per key, because a small request can ask for thousands of keys. */
     private static final long KEY_BYTES = 256;
 
     private final StateMachine store;
@@ -29,15 +29,15 @@ final class Queries {
     private final TurnBudget budget;
     private long batchBytes;
 
-    /** Of results in {@link #replies}, or more. */
+    /** An upper bound of the size of the results in {@link #replies}. */
     private long waitingBytes;
 
-    /** So many of those bytes are gone once the network has taken {@link #markedCount} replies. */
+    /** The part of {@link #waitingBytes} that is freed once the network has dequeued {@link #markedCount} replies. */
     private long markedBytes;
 
     private long markedCount;
 
-    /** The read that the last turn has left, or null. */
+    /** The read that the last turn did not finish, or null. */
     private Lookup unfinished;
 
     Queries(StateMachine store, Inbox<Response> replies, TurnBudget budget) {

@@ -26,13 +26,13 @@ import java.util.OptionalLong;
 public final class SessionTable {
     /** The result of looking up a request ID. */
     public enum Answer {
-        /** Neither this request nor a reason to doubt that: it may be appended. */
+        /** The request is certainly not in the log, so it may be appended. */
         NEW,
-        /** The log holds it, at {@link SessionTable#foundIndex}. */
+        /** The request is in the log, at {@link SessionTable#foundIndex}. */
         FOUND,
-        /** The session was evicted, or its tags were lost: nobody can tell. */
+        /** The session was evicted or its request IDs were lost, so the request may or may not be in the log. */
         SESSION_EXPIRED,
-        /** The number is below the session's window: nobody can tell. */
+        /** The number is below the session's window, so the request may or may not be in the log. */
         NUMBER_TOO_OLD
     }
 
@@ -57,9 +57,9 @@ public final class SessionTable {
 
     /** Term of the entry before {@link #firstUndoable}. */
     private long committedTerm = EntryId.NONE.term();
-    /** Of all windows. */
+    /** The total size of all session windows, in longs. */
     private long slots;
-    /** The one that was used last, and so is the last in the order of {@link #sessions}; null if it is not known. */
+    /** Caches the most recently used session, which is already last in the LRU order of {@link #sessions}. May be null. */
     private SessionWindow latest;
 
     private long latestId;
@@ -68,28 +68,28 @@ public final class SessionTable {
      * Makes an empty table.
      *
      * @param sessionsMax sessions remembered; beyond, the one that wrote least recently is evicted
-     * @param window request numbers of a session that are told apart, counted down from the largest seen
+     * @param window how many of a session's highest request numbers are remembered
      */
     public SessionTable(int sessionsMax, int window) {
         this(sessionsMax, window, Long.MAX_VALUE);
     }
 
-    /** One that evicts sessions as well when it remembers more request numbers than {@code slotsMax}, of all together. */
+    /** Creates a table that also evicts sessions when all windows together exceed {@code slotsMax}. */
     public SessionTable(int sessionsMax, int window, long slotsMax) {
         this.sessionsMax = sessionsMax;
         this.window = window;
         this.slotsMax = slotsMax;
     }
 
-    /** Numbers that a session may have open at once. */
+    /** Returns how many requests a session may have in flight. */
     public int window() {
         return window;
     }
 
     /**
-     * What is known of a request of a session that was issued at {@code birthIndex}. All entries of the session stand above
-     * that index, so a mark says something of it only if it is larger: were an equal one enough, sessions issued while
-     * nothing else is written would be refused for ever.
+     * Looks up a request of a session that was opened at {@code birthIndex}. All entries of the session come after that index, so an
+     * eviction or loss affects it only if it reaches a higher index. Treating an equal index as affected would refuse new sessions forever
+     * in an idle cluster.
      */
     public Answer lookup(long session, long birthIndex, long number) {
         SessionWindow known = find(session);
@@ -116,12 +116,12 @@ public final class SessionTable {
         return foundIndex;
     }
 
-    /** What that request did. */
+    /** Returns the recorded result of the request that {@link #lookup} last found. */
     public Receipt foundReceipt() {
         return foundReceipt;
     }
 
-    /** The entry stands at {@code index} of the log now. */
+    /** Records the request ID of an appended entry. */
     public void onAppend(long index, Entry entry) {
         if (undoable.isEmpty()) {
             firstUndoable = index;
@@ -145,7 +145,7 @@ public final class SessionTable {
             slots += known.slots() - slotsBefore;
             evict();
         } else if (!entry.opensTerm(before == null ? committedTerm : before.term())) {
-            // Its tag was lost, here or in the log that it was replicated from.
+            // The entry's request ID was lost, here or in the log that it was replicated from.
             onTagsLost(index);
         }
     }
@@ -170,8 +170,8 @@ public final class SessionTable {
     }
 
     /**
-     * The entries from {@code index} on are gone from the log: requests among them were never made. The marks go back as
-     * well, as they speak of entries: one beyond the log's end would refuse sessions that nothing can be hidden from.
+     * Removes the requests of the entries from {@code index} on. It also lowers the eviction and loss indexes, which would otherwise point
+     * beyond the log and needlessly refuse new sessions.
      */
     public void onTruncate(long index) {
         switchIndex = index <= switchIndex ? 0 : switchIndex;
@@ -196,14 +196,14 @@ public final class SessionTable {
         }
     }
 
-    /** The tags of some entries up to {@code index} are lost: what is not found below may still be there. */
+    /** Records that some entries up to {@code index} have lost their request IDs, so a failed lookup proves nothing about them. */
     public void onTagsLost(long index) {
         tagsLostUpTo = Math.max(tagsLostUpTo, index);
     }
 
     /**
-     * The table as of the entry at {@code index}, which is committed: what a snapshot there must hold. Where later entries have
-     * made it forget, it stays forgotten: that a request can't be judged is always a true answer.
+     * Returns the table as of the committed entry at {@code index}, for a snapshot. Requests that later entries have evicted stay evicted,
+     * because reporting an outcome as unknown is always safe.
      */
     public List<SessionRecord> recordsUpTo(long index) {
         List<SessionRecord> records = new ArrayList<>(sessions.size());
@@ -216,22 +216,22 @@ public final class SessionTable {
         return switchIndex > 0;
     }
 
-    /** Up to which index sessions were evicted. */
+    /** Returns the highest log index that an evicted session has written. */
     public long evictedUpTo() {
         return evictedUpTo;
     }
 
-    /** The index at which the cluster was restored, or 0. A session that was born before it belongs to the old cluster. */
+    /** The index at which the cluster was restored, or 0. A session that was opened before it belongs to the old cluster. */
     public long restoredAt() {
         return restoredAt;
     }
 
-    /** Up to which index tags were lost. */
+    /** Returns the highest index of an entry that may have lost its request ID. */
     public long tagsLostUpTo() {
         return tagsLostUpTo;
     }
 
-    /** Forgets everything, and begins with the marks of a snapshot; its sessions follow by {@link #restore}. */
+    /** Resets the table to a snapshot's header. Call {@link #restore} for each of its sessions next. */
     public void reset(SnapshotHeader header) {
         sessions.clear();
         slots = 0;
@@ -245,7 +245,7 @@ public final class SessionTable {
         restoredAt = header.restoredAt();
     }
 
-    /** Takes over a session of a snapshot; the one that wrote least recently comes first. */
+    /** Adds a session from a snapshot. Call it for the least recently used session first. */
     public void restore(SessionRecord record) {
         SessionWindow restored = new SessionWindow(window, record);
         sessions.put(record.id(), restored);
@@ -266,7 +266,7 @@ public final class SessionTable {
         return latest;
     }
 
-    /** An evicted session was born below its own entries, so their index covers its birth. */
+    /** A session is opened before its entries, so recording its last index makes {@link #lookup} report it as expired. */
     private void evict() {
         while (sessions.size() > sessionsMax || (slots > slotsMax && sessions.size() > 1)) {
             Map.Entry<Long, SessionWindow> eldest =

@@ -15,14 +15,14 @@ final class SessionWindow {
 
     private final int window;
     private final long forgottenUpTo;
-    /** Numbers up to here that are not found may have been written: the node that told of this session knew no more of them. */
+    /** A missing number up to here may still have been written, because the snapshot that restored this session did not cover it. */
     private final long unknownUpTo;
 
     private long[] indexBySlot;
 
-    /** By slot; null as long as no request had more to tell than that it is done. */
+    /** The results of the requests, by slot. Null while all of them are {@link Receipt#CHANGED}. */
     private Receipts receipts;
-    /** Whether a snapshot has that array: it is copied before it changes, so that ordering one copies nothing. */
+    /** Whether a snapshot shares the arrays. They are copied on write, so that starting a snapshot copies nothing. */
     private boolean isShared;
 
     private long highest;
@@ -38,8 +38,8 @@ final class SessionWindow {
     }
 
     /**
-     * Makes the window that a snapshot tells of; of its indexes as many as fit. Whoever wrote it may have had a smaller window: the numbers
-     * below those that it lists stay unknown, however large this window is.
+     * Restores a window from a snapshot, with as many indexes as fit. The snapshot's writer may have had a smaller window, so numbers below
+     * those that it lists stay unknown.
      */
     SessionWindow(int window, SessionRecord record) {
         this(
@@ -70,8 +70,8 @@ final class SessionWindow {
     }
 
     /**
-     * What a snapshot at {@code index} holds of this: an index, or 0, for each number that can be judged here, and for no other. A session is held even if none of its requests up to there is in the window
-     * any more: its oldest numbers must stay "too old".
+     * Returns this session for a snapshot at {@code index}: a log index, or 0, for exactly the numbers whose status is known. The session
+     * is included even with no such request left in its window, because its old numbers must stay "too old".
      */
     SessionRecord record(long id, long index) {
         long judged = Math.min(window, highest - unknownUpTo);
@@ -97,7 +97,7 @@ final class SessionWindow {
                 : indexBySlot[slot(number)];
     }
 
-    /** Of a request that has an index. */
+    /** Returns the result of a request that {@link #indexOf} has found. */
     Receipt receiptOf(long number) {
         return receipts == null ? Receipt.CHANGED : receipts.get(slot(number));
     }
@@ -120,12 +120,12 @@ final class SessionWindow {
         return number <= highest - window;
     }
 
-    /** A number that is not found here may have been written up to here all the same; 0 if not. */
+    /** Returns the index up to which an evicted, earlier window of this session may have had entries, or 0. */
     long forgottenUpTo() {
         return forgottenUpTo;
     }
 
-    /** What it takes of memory, in longs. */
+    /** Returns the window's memory, in longs. */
     int slots() {
         return receipts == null ? indexBySlot.length : indexBySlot.length * 5 / 2;
     }
@@ -152,8 +152,8 @@ final class SessionWindow {
     }
 
     /**
-     * The entry at {@code index} is gone, as all are after {@code logEnd}: were this still said to reach further, its eviction would
-     * mark what later sessions have written as unknown.
+     * Removes a truncated request. It also lowers the last index to {@code logEnd}, or evicting this session would needlessly expire
+     * sessions that are opened later.
      */
     void remove(long number, long index, long logEnd) {
         lastIndex = Math.min(lastIndex, logEnd);
@@ -171,7 +171,7 @@ final class SessionWindow {
         }
     }
 
-    /** Moves the upper end; grows rather than forget a number that is still in the window. */
+    /** Raises the highest number. The ring grows if it would otherwise overwrite a number that is still in the window. */
     private void advance(long number) {
         long wanted = Math.min(window, number - oldestHeld() + 1);
         if (wanted > indexBySlot.length) {

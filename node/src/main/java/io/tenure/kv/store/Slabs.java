@@ -17,10 +17,10 @@ import java.util.Arrays;
  * the key, the value and that expiry time.
  */
 final class Slabs {
-    /** Bits of a place: the number of its slab, then where in it the record begins, in units of four bytes. */
+    /** The width of a record's position: its slab number, followed by its offset in units of four bytes. */
     static final int PLACE_BITS = 37;
 
-    /** Records that are moved together. */
+    /** The number of records that are moved or prefetched together. */
     static final int GROUP = 32;
 
     static final int HEADER_BYTES = 12;
@@ -29,23 +29,23 @@ final class Slabs {
     private static final int CACHE_LINE_BYTES = 64;
     private static final long DEADLINE_BIT = 1L << 63;
 
-    /** What is not living of all that is held may always come to such a share of what is. */
+    /** Garbage may always amount to 1/5 of the live bytes. */
     static final int SLACK_SHARE = 5;
 
-    /** Of slabs where the collector has no regions that fit. */
+    /** The slab size if the GC has no regions, or they are too large. */
     private static final int SLAB_BYTES_USUAL = 256 << 10;
 
     private static final int SLAB_BYTES_MIN = 4 << 10;
-    /** With larger slabs there would be too few numbers for all that have a slab of their own. */
+    /** Larger slabs would leave too few bits of a position to number all the slabs of large records. */
     private static final int REGION_BYTES_MAX = 2 << 20;
 
-    /** Larger records lie without slack, at the latest from here on. */
+    /** Larger records get no garbage allowance in the memory accounting. */
     private static final int LARGE_BYTES = 64 << 10;
 
-    /** Slabs of which the emptiest is cleaned. */
+    /** Compaction examines this many slabs, and picks the emptiest. */
     private static final int CANDIDATES = 64;
 
-    /** That much is never too much to hold. */
+    /** This many slabs of garbage are always allowed. */
     static final long FREE_SLABS = 2;
 
     private static final double FULL_ENOUGH = 0.9;
@@ -53,7 +53,7 @@ final class Slabs {
     private static final int DEAD_BIT = 1 << 31;
     private static final int KEY_SHIFT = 18;
     private static final int KEY_LENGTH = (1 << 13) - 1;
-    /** So long a value reaches to the end of the slab, which is its own. */
+    /** As a stored length, this means that the record has its own slab and the value extends to its end. */
     private static final int VALUE_LENGTH = (1 << KEY_SHIFT) - 1;
 
     private static final int ARRAY_HEADER_BYTES = 16;
@@ -64,19 +64,19 @@ final class Slabs {
     private static final VarHandle SLABS = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final int regionBytes;
-    /** With the header of the array: a whole region of G1, which neither copies such an array nor waits long to free it. */
+    /** Includes the array header, so that a slab fills a G1 region. G1 never copies such an array, and frees it promptly. */
     private final int slabBytesMax;
 
     private final int offsetBits;
     /** Larger records have slabs of their own. */
     private final int sharingBytesMax;
 
-    /** By number, of which 0 is never given; null where there is none. */
+    /** Indexed by slab number, starting at 1. Unused numbers hold null. */
     private volatile byte[][] slabs = new byte[16][];
 
     private int[] used = new int[16];
     private int[] living = new int[16];
-    /** Images that were taken before it was made. */
+    /** For each slab, how many images had been taken when it was created. */
     private long[] imagesBefore = new long[16];
 
     private final ArrayDeque<Integer> freeNumbers = new ArrayDeque<>();
@@ -84,25 +84,24 @@ final class Slabs {
     /** The slab that is appended to; 0 if there is none. */
     private int head;
 
-    /** Where the search for a slab to clean goes on, round and round. */
+    /** The slab at which the round-robin search for one to compact continues. */
     private int hand;
 
-    /** The slab whose living records are being moved, 0 if there is none; and how far they are. */
+    /** The slab that is being compacted, or 0. {@link #cleanedTo} is the offset reached in it. */
     private int cleaned;
 
     private int cleanedTo;
     private long heldBytes;
-    /** Of regions that the collector gives whole. */
+    /** Bytes wasted because the GC rounds large arrays up to whole regions. */
     private long unusableBytes;
 
     private long livingBytes;
     private long imagesTaken;
-    /** Of slabs that were let go, but that an image shows. */
+    /** Bytes of released slabs that an image still references. */
     private long retainedBytes;
 
     private boolean isImageHeld;
 
-    /** Makes none yet; {@code regionBytes} as {@link MemoryBounds} has it. */
     Slabs(int regionBytes) {
         this.regionBytes = regionBytes;
         boolean fits = regionBytes > 0 && regionBytes <= REGION_BYTES_MAX;
@@ -111,18 +110,18 @@ final class Slabs {
         this.offsetBits = Integer.numberOfTrailingZeros(slabBytesMax / UNIT_BYTES);
     }
 
-    /** The slab of a place, or null; any thread. */
+    /** Returns the slab of a position, or null. Any thread. */
     byte[] slabOf(long place) {
         return slabOf(slabs, place);
     }
 
-    /** The same as an image has it. */
+    /** Looks the slab up in the given array, which may be an image's copy. */
     byte[] slabOf(byte[][] shown, long place) {
         int number = numberOf(place);
         return number < shown.length ? (byte[]) SLABS.getAcquire(shown, number) : null;
     }
 
-    /** Loads the beginning of what may be a record, if there is a slab at all; what is returned means nothing. Any thread. */
+    /** Loads the start of a possible record into the CPU cache. The result only keeps the loads from being optimized away. Any thread. */
     int prefetch(long place) {
         byte[] slab = slabOf(place);
         if (slab == null) {
@@ -132,7 +131,6 @@ final class Slabs {
         return slab[offset] + slab[Math.min(offset + 2 * CACHE_LINE_BYTES - 1, slab.length - 1)];
     }
 
-    /** Where a record begins in its slab. */
     int offsetOf(long place) {
         return (int) (place & ((1L << offsetBits) - 1)) * UNIT_BYTES;
     }
@@ -149,13 +147,13 @@ final class Slabs {
         return (header(slab, offset) >>> KEY_SHIFT) & KEY_LENGTH;
     }
 
-    /** With the deadline, if there is one. */
+    /** Includes the bytes of the expiry time, if there is one. */
     static int valueLength(byte[] slab, int offset) {
         int length = header(slab, offset) & VALUE_LENGTH;
         return length < VALUE_LENGTH ? length : slab.length - HEADER_BYTES - keyLength(slab, offset);
     }
 
-    /** Without the deadline. */
+    /** Excludes the bytes of the expiry time. */
     static int ownValueLength(byte[] slab, int offset) {
         return valueLength(slab, offset) - deadlineBytes(deadlineMillis(slab, offset));
     }
@@ -180,7 +178,7 @@ final class Slabs {
         return copyOut(slab, offset, true);
     }
 
-    /** The same without its value. */
+    /** Returns a copy of the record without its value. */
     static byte[] stampedKey(byte[] slab, int offset) {
         return copyOut(slab, offset, false);
     }
@@ -189,7 +187,7 @@ final class Slabs {
         return (long) LONGS.get(slab, offset + UNIT_BYTES) & ~DEADLINE_BIT;
     }
 
-    /** Of the record; 0 if it has none. */
+    /** Returns the record's expiry time, or 0 if it has none. */
     static long deadlineMillis(byte[] slab, int offset) {
         if (((long) LONGS.get(slab, offset + UNIT_BYTES) & DEADLINE_BIT) == 0) {
             return 0;
@@ -208,18 +206,17 @@ final class Slabs {
                 deadlineMillis);
     }
 
-    /** What a record takes. */
     static int recordBytes(int keyLength, int valueLength) {
         return (HEADER_BYTES + keyLength + valueLength + UNIT_BYTES - 1) & -UNIT_BYTES;
     }
 
-    /** What a record takes with the slack that is allowed for it, wherever it lies. */
+    /** Returns the record's size plus its garbage allowance, which is independent of the slab size. */
     static long bytesWithSlack(int keyLength, int valueLength) {
         int record = recordBytes(keyLength, valueLength);
         return record > LARGE_BYTES ? record : record + record / SLACK_SHARE;
     }
 
-    /** Copies a living record to the newest slab; returns its place there. */
+    /** Copies a live record to the newest slab, and returns its new position. */
     long copy(long place) {
         byte[] slab = slabOf(place);
         int offset = offsetOf(place);
@@ -230,12 +227,12 @@ final class Slabs {
         return copy;
     }
 
-    /** What a deadline adds to the length of a value. */
+    /** Returns the bytes that an expiry time adds to the stored value. */
     static int deadlineBytes(long deadlineMillis) {
         return deadlineMillis == 0 ? 0 : Long.BYTES;
     }
 
-    /** Appends a record of a key and a value, which lie in {@code bytes}; returns its place. */
+    /** Appends a record whose key and value are ranges of {@code bytes}, and returns its position. */
     long append(
             byte[] bytes,
             int keyStart,
@@ -270,7 +267,7 @@ final class Slabs {
 
     private int headWithRoom(int length) {
         if (head == 0 || slabs[head].length - used[head] < length) {
-            // In proportion to what is held, so that a small table is cleaned, too.
+            // The slab size is proportional to the live data, so that a small table also has slabs to compact.
             long wanted = Math.max(livingBytes / CANDIDATES, 4L * length);
             long size = Math.max(SLAB_BYTES_MIN, Math.min(Long.highestOneBit(wanted) * 2, slabBytesMax));
             closeHead();
@@ -308,7 +305,7 @@ final class Slabs {
         return number;
     }
 
-    /** No slot leads to this place any more; a reader that has found it before looks at the slot again. */
+    /** Marks a record as dead. No slot may point to it, so a concurrent reader that rechecks its slot starts over. */
     void drop(long place) {
         int number = numberOf(place);
         byte[] slab = slabs[number];
@@ -322,7 +319,7 @@ final class Slabs {
         }
     }
 
-    /** All of its records have been dropped or copied. */
+    /** Releases a slab that has no live records. */
     private void letGo(int number) {
         long bytes = heapBytes(slabs[number].length);
         heldBytes -= bytes;
@@ -338,36 +335,34 @@ final class Slabs {
     }
 
     /**
-     * Whether more is held for nothing than is allowed.
+     * Whether there is more garbage than allowed.
      *
-     * @param spareBytes of the memory, which may be held as well while nobody needs it: the more, the less there is to clean
+     * @param spareBytes unused memory that may also hold garbage, which saves compaction work
      */
     boolean hasTooMuchSlack(long spareBytes) {
         long allowed = Math.max(usualSlackBytes(), Math.min(livingBytes, spareBytes)) + FREE_SLABS * headBytes();
         return heldBytes - livingBytes > allowed;
     }
 
-    /** What may always be held for nothing. */
+    /** Returns how much garbage is always allowed. */
     long usualSlackBytes() {
         return livingBytes / SLACK_SHARE;
     }
 
-    /** Size of large slabs, with the header of the array. */
     int slabBytesMax() {
         return slabBytesMax;
     }
 
-    /** Size of the slab that is appended to. */
     int headBytes() {
         return head == 0 ? SLAB_BYTES_MIN : slabs[head].length;
     }
 
     /**
-     * Finds living records that are to be moved: to be copied, shown by the table there, and dropped here. They are those of the emptiest
-     * of some slabs, which is let go with the last one. What an image shows is left alone: to copy it would free nothing.
+     * Finds live records in a sparse slab, for the table to copy, repoint and drop. The slab is released with its last record. Slabs that
+     * an image references are skipped, because compacting them would free nothing.
      *
-     * @param places takes {@link #GROUP} of them at most
-     * @return how many; 0 if no slab is worth it
+     * @param places receives up to {@link #GROUP} positions
+     * @return the number of records, or 0 if no slab is worth compacting
      */
     int findToMove(long[] places) {
         int count = 0;
@@ -405,34 +400,32 @@ final class Slabs {
         return best == 0 || fill(best) > FULL_ENOUGH ? 0 : best;
     }
 
-    /** What of it is living. The end of a slab, where the next record had no room, is no reason to clean it. */
+    /** Returns the live fraction of a slab. A short unused tail, where the next record did not fit, does not count as garbage. */
     private double fill(int number) {
         boolean isClosedEarly = used[number] < slabs[number].length / 4 * 3;
         return (double) living[number] / (isClosedEarly ? slabs[number].length : used[number]);
     }
 
-    /** All slabs as they are, for an image; until {@link #endImages} they are not cleaned. */
+    /** Returns the current slabs for an image. They are not compacted until {@link #endImages}. */
     byte[][] beginImage() {
         isImageHeld = true;
         imagesTaken++;
-        // What is appended from now on goes to a slab that no image shows.
+        // What is appended from now on goes to a slab that no image references.
         closeHead();
         cleaned = 0;
         return slabs.clone();
     }
 
-    /** Nobody holds an image any more. */
     void endImages() {
         isImageHeld = false;
         retainedBytes = 0;
     }
 
-    /** All that is held, also by images alone. */
+    /** Returns the memory of all slabs, including those that only images retain. */
     long heldBytes() {
         return heldBytes + retainedBytes;
     }
 
-    /** What the collector gives for large records beyond their length. */
     long unusableBytes() {
         return unusableBytes;
     }

@@ -28,16 +28,16 @@ final class SortedImage implements SnapshotValues {
     private final KeyTable.Image image;
     private final KeyOrder order;
     private Phase phase = Phase.TAKE;
-    /** Places as the table has them, then with the number of the range before each. */
+    /** The positions of all records. {@link #findRanges} adds each one's range number in the high bits. */
     private final LongList places;
-    /** How far the phase is. */
+    /** How many items the current phase has processed. */
     private int done;
 
     /** The first key of each range but the first one. */
     private byte[][] bounds;
     /** Where each range ends in {@link #places}. */
     private int[] ends;
-    /** Up to here each range has what belongs there. */
+    /** For each range, the end of the part that already holds its own records. */
     private int[] filled;
 
     private int range = -1;
@@ -45,10 +45,10 @@ final class SortedImage implements SnapshotValues {
     private int at = -1;
 
     private final long[] ahead = new long[Slabs.GROUP];
-    /** Of no meaning; see {@link KeyTable#prefetch}. */
+    /** Keeps the compiler from removing the loads of {@link #prefetchAt}. */
     private int unusedLoads;
 
-    /** A record that is in its order. */
+    /** A record's position with a copy of its key, for sorting. */
     private static final class Sorted {
         private final byte[] key;
         private final long place;
@@ -96,7 +96,7 @@ final class SortedImage implements SnapshotValues {
         done = 0;
     }
 
-    /** A sample tells about where the keys lie: those of a bucket lie anywhere. */
+    /** Picks the range boundaries from a sample. Records are in hash order, so every n-th one is a random sample. */
     private void chooseRanges() {
         int count = image.count();
         int ranges = count / RANGE_KEYS + 1;
@@ -130,7 +130,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** Where a group of places begins, loads the keys of all of them together. */
+    /** At the start of each group of records, loads all their keys into the CPU cache. */
     private void prefetchAt(int first) {
         int count = first % ahead.length == 0 ? Math.min(ahead.length, image.count() - first) : 0;
         for (int i = 0; i < count; i++) {
@@ -141,7 +141,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** Each exchange brings a place to its range; a range is left when it is full. */
+    /** Partitions the list in place. Each swap moves one record into its range. */
     private void moveToRanges() {
         for (int moves = 0; moves < PLACES_A_STEP; moves++) {
             while (filled[done] == ends[done]) {
@@ -159,7 +159,7 @@ final class SortedImage implements SnapshotValues {
         }
     }
 
-    /** The number of bounds that are not above the key. */
+    /** Returns the record's range, which is the number of boundaries at or below its key. */
     private int rangeOf(long place) {
         byte[] slab = image.slabOf(place);
         int offset = image.offsetOf(place);

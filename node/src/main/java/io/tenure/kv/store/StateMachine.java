@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * waits; any thread may read. The index is raised after the values are set, so a reader that sees it sees them.
  */
 public final class StateMachine implements StoreReader, DataMemory, KeyValueSink {
-    /** What {@link #appliedIndex} is while a snapshot is loaded: nobody may read then. */
+    /** The applied index while a snapshot is being loaded, during which no reads are allowed. */
     private static final long LOADING = -1;
 
-    /** Values of a snapshot whose keys are looked for together. */
+    /** The number of snapshot records whose keys are prefetched together. */
     private static final int LOADED_TOGETHER = Slabs.GROUP;
 
     private static final int LOADED_BYTES_MAX = 64 << 10;
@@ -41,12 +41,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile long restoredAt;
     private volatile ClusterState cluster = ClusterState.NONE;
 
-    /** Of what is set now. */
+    /** The revision of the entry that is being applied. */
     private long revision;
 
-    /** Raised before the values are set that it stands for. */
+    /** An upper bound of the entries that readers can see. It is raised before their values are set. */
     private volatile long reflectedIndex;
-    /** Snapshots of which the loading has begun. */
+    /** Counts the snapshot loads that have started. */
     private final AtomicLong loads = new AtomicLong();
 
     /** As of the applied index, or later. */
@@ -58,19 +58,18 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     private volatile boolean owesCleaning;
     private boolean isCatchingUp;
 
-    /** What was loaded last and is not set yet. */
+    /** Snapshot records that are buffered for the next group insert. */
     private final byte[][] loaded = new byte[LOADED_TOGETHER][];
 
     private final long[] loadedHashes = new long[LOADED_TOGETHER];
     private int loadedCount;
     private int loadedBytes;
 
-    /** Makes an empty one that takes as much memory as it is given to hold. */
     public StateMachine() {
         this(MemoryBounds.NONE);
     }
 
-    /** Makes an empty one; what it is given is not refused here, but by {@link DataMemory} whoever gives it knows when to end. */
+    /** Creates an empty store. It never refuses data, so callers must check the limits through {@link DataMemory}. */
     public StateMachine(MemoryBounds bounds) {
         this.bounds = bounds;
         this.values = new KeyTable(bounds, KeyHash::of);
@@ -101,17 +100,17 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.valueLength(KeyHash.of(key), key) >= valueLength;
     }
 
-    /** What slabs, slots and trees take of the heap, with what is yet to be cleaned and what only a snapshot needs. Any thread. */
+    /** Returns the heap that slabs, slots and trees use, including garbage and data that only a snapshot retains. Any thread. */
     public long heldBytes() {
         return heldBytes;
     }
 
-    /** Whether more is held now than this node's memory can, without what growing takes. By whoever sets values. */
+    /** Whether the store exceeds the node's hard memory limit. Writer's thread. */
     public boolean isOverfull() {
         return countHeldBytes() > bounds.heldBytesMax();
     }
 
-    /** Cleans for as long as it {@link #isOverfull}; false if that does not help. By whoever sets values. */
+    /** Compacts until the store is within its hard limit, and returns false if that is impossible. Writer's thread. */
     public boolean cleanUntilItFits() {
         while (isOverfull()) {
             if (!values.cleanSome()) {
@@ -125,25 +124,25 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return values.heldBytes() + keys.heldBytes() + deadlines.heldBytes();
     }
 
-    /** A long log is applied from now on. Cleaning waits while there is memory: later the slabs are emptier. */
+    /** Defers compaction while a long log is applied and memory allows. It is cheaper later, when the slabs are emptier. */
     public void beginCatchingUp() {
         isCatchingUp = true;
         owesCleaning = true;
         values.putOffCleaning(true);
     }
 
-    /** Entries come as they are written from now on. */
+    /** Resumes normal compaction. */
     public void endCatchingUp() {
         isCatchingUp = false;
         values.putOffCleaning(false);
     }
 
-    /** Whether cleaning was put off and is not done yet: a snapshot would hold on to all that slack. Any thread. */
+    /** Whether deferred compaction is unfinished, so that a snapshot started now would retain much garbage. Any thread. */
     public boolean owesCleaning() {
         return owesCleaning;
     }
 
-    /** Frees some of what is held for nothing, if that is too much; whether there may be more of it. Applier's thread. */
+    /** Does one step of compaction if there is too much garbage, and returns whether more may be needed. Applier's thread. */
     boolean cleanSome() {
         boolean hasMore = values.cleanSome();
         if (owesCleaning && !hasMore && !isCatchingUp) {
@@ -152,12 +151,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return hasMore;
     }
 
-    /** Whether what is held for nothing is needed for data. */
+    /** Whether data and garbage together exceed the memory for data. */
     boolean isShortOfMemory() {
         return heldBytes > bounds.dataBytesMax();
     }
 
-    /** Tells readers what is held now. By whoever sets values. */
+    /** Publishes the current memory use to other threads. Writer's thread. */
     void countMemory() {
         long treeBytes = keys.dataBytes() + deadlines.dataBytes();
         values.share(treeBytes);
@@ -207,7 +206,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return switchIndex;
     }
 
-    /** About what a snapshot would take of a disk. Any thread. */
+    /** Estimates the size of a snapshot on disk. Any thread. */
     public long snapshotBytes() {
         return (long) (recordBytes * escapes.growth());
     }
@@ -242,12 +241,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return appliedIndex == LOADING;
     }
 
-    /** Which keys expire when. */
     public ExpiryIndex deadlines() {
         return deadlines;
     }
 
-    /** All keys in order, to look at. Applier's thread. */
+    /** Returns the sorted keys, which the caller must not change. Applier's thread. */
     KeyTree keys() {
         return keys;
     }
@@ -264,13 +262,11 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
     }
 
     /**
-     * Does what the line at {@code index} says, which {@code line} has just parsed; visible at once, covered by the next {@link #advanceTo}.
-     * Of a TXN it makes only the first change. {@link #applyNextChange} has to follow for as long as {@link #isInTransaction}.
-     *
-     * @return the size of the value that it has written
+     * Applies the entry that {@code line} has just parsed, and returns the size of the written value. The change is visible before the next
+     * {@link #advanceTo}. For a TXN this applies only the first change, so call {@link #applyNextChange} while {@link #isInTransaction}.
      */
     int apply(long index, long keyHash, LineParser line) {
-        // Snapshots of the first format have no revisions, and all nodes must tell the same.
+        // Snapshots of the first format have no revisions, and all nodes must report the same revision.
         revision = switchIndex == 0 ? 0 : index;
         return switch (line.operation()) {
             case SET, DEL, EXPIRE -> change(keyHash, line);
@@ -358,7 +354,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         order(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue), before, KeyValue.deadlineMillis(keyValue));
     }
 
-    /** A key that was there and keeps its deadline touches no tree. */
+    /** Updates the trees of keys and expiry times. Overwriting a key without changing its expiry time touches neither. */
     private void order(byte[] bytes, int keyStart, int keyEnd, long deadlineBefore, long deadlineMillis) {
         boolean isNew = deadlineBefore == KeyTable.ABSENT;
         if (isNew) {
@@ -382,7 +378,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         }
     }
 
-    /** Has the memory near that {@link #set} of these hashes needs; see {@link KeyTable#prefetch}. */
+    /** See {@link KeyTable#prefetch}. */
     void prefetch(long[] keyHashes, int count) {
         values.prefetch(keyHashes, count);
     }
@@ -396,7 +392,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         appliedIndex = index;
     }
 
-    /** The values as they are now, for somebody to read while this one goes on. Applier's thread. */
+    /** Returns a sorted point-in-time view that another thread can read while writes continue. Applier's thread. */
     public SnapshotValues snapshot() {
         endCatchingUp();
         return new SortedImage(values.image(), switchIndex);
@@ -412,7 +408,7 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         return loads.get();
     }
 
-    /** Begins to load a snapshot: what was there is gone. Nobody reads before {@link #finishLoad}, as no lease covers it. */
+    /** Discards all data, to load a snapshot. No read is served until {@link #finishLoad}. */
     public void startLoad() {
         appliedIndex = LOADING;
         loads.incrementAndGet();
@@ -422,12 +418,12 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         deadlines.clear();
     }
 
-    /** About so many values are to be loaded; before the first one. */
+    /** Presizes the store for about this many keys. Call it before the first {@link #load}. */
     public void expect(long count) {
         values.expect(count);
     }
 
-    /** One {@link KeyValue} of the snapshot; there at {@link #finishLoad} at the latest. */
+    /** Adds one {@link KeyValue} of the snapshot. It may be buffered until {@link #finishLoad}. */
     public void load(byte[] keyValue) {
         escapes.onField(keyValue, KeyValue.keyStart(), KeyValue.valueStart(keyValue));
         escapes.onField(keyValue, KeyValue.valueStart(keyValue), keyValue.length);
@@ -456,14 +452,14 @@ public final class StateMachine implements StoreReader, DataMemory, KeyValueSink
         switchIndex = index;
     }
 
-    /** Takes the format, the members and the users of the snapshot that is being loaded. */
+    /** Adopts the format, the members and the users of the snapshot that is being loaded. */
     public void loadHeader(SnapshotHeader header) {
         switchIndex = header.switchIndex();
         cluster = header.cluster();
         restoredAt = header.restoredAt();
     }
 
-    /** The state is that of the snapshot at {@code index} now. */
+    /** Completes the load, and allows reads at the snapshot's {@code index}. */
     public void finishLoad(long index) {
         setLoaded();
 

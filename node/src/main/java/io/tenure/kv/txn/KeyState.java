@@ -15,7 +15,7 @@ final class KeyState {
     /** Whether the value starts with the one that the key has in the pending state. */
     final boolean keepsValue;
 
-    /** The rest of the value. */
+    /** The bytes that follow the kept value, or the whole value if none is kept. */
     final ByteString written;
 
     KeyState(long revision, long deadlineMillis, boolean keepsValue, ByteString written) {

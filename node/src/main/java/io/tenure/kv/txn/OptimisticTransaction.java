@@ -107,7 +107,7 @@ public final class OptimisticTransaction extends KeySource {
                         : copy.read.getDeadlineMillis() == watched.getDeadlineMillis());
     }
 
-    /** Takes well-formed steps, none of whose keys may be missing. If it throws, they have changed nothing. */
+    /** Runs well-formed steps, none of whose keys may be missing. If it throws, they have changed nothing. */
     public TxnResult apply(TransactionRequest request) throws TooLargeException {
         keysRead(request).forEach(this::validate);
         TransactionEvaluator evaluator = new TransactionEvaluator(request, this, valueBytesMax, NOW_MILLIS);

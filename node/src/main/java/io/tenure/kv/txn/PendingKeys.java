@@ -15,13 +15,13 @@ import java.util.Map;
  * indexed by the key hash in its tag and parsed only when that hash is looked up. Confined to one thread.
  */
 final class PendingKeys {
-    /** What one line leaves of one key. */
+    /** One entry's change to one key. */
     static final class Pending {
         private final long index;
         private final long keyHash;
-        /** The one before with this hash, of whichever key; null if there is none. */
+        /** The previous change with the same hash, possibly of another key, or null. */
         private Pending older;
-        /** Null once it is parsed. */
+        /** The log entry, or null once it has been parsed. */
         private Entry line;
 
         private Operation operation;
@@ -57,7 +57,7 @@ final class PendingKeys {
             return KeyValue.deadlineMillis(keyValue);
         }
 
-        /** An applied change is left to the store. */
+        /** Skips applied changes, which are read from the store instead. */
         private Pending older() {
             return older == null || older.isApplied ? null : older;
         }
@@ -79,17 +79,16 @@ final class PendingKeys {
     private final ArrayDeque<Pending> inLogOrder = new ArrayDeque<>();
     private long unparsedBytes;
 
-    /** Changes that are noted. */
     int size() {
         return inLogOrder.size();
     }
 
-    /** The size of the lines that {@link #newest} may have to parse. */
+    /** The size of the entries that {@link #newest} may have to parse. */
     long unparsedBytes() {
         return unparsedBytes;
     }
 
-    /** Notes a line that is one SET or one DEL. */
+    /** Records an entry that is a single SET or DEL, without parsing it. */
     void addLine(long index, Entry line) {
         Pending added = new Pending(index, line.keyHash());
         added.line = line;
@@ -97,7 +96,7 @@ final class PendingKeys {
         add(added);
     }
 
-    /** Records a SET, DEL or EXPIRE of a line that is parsed already. */
+    /** Records a SET, DEL or EXPIRE of an entry that is parsed already. */
     void addChange(long index, Operation operation, byte[] keyValue) {
         Pending added = new Pending(index, KeyValue.keyHash(keyValue));
         added.describe(operation, keyValue);
@@ -164,7 +163,7 @@ final class PendingKeys {
         pending.line = null;
     }
 
-    /** Forgets what lines up to this one do. */
+    /** Drops the changes of the entries up to {@code index}. */
     void forgetUpTo(long index) {
         while (!inLogOrder.isEmpty() && inLogOrder.getFirst().index <= index) {
             Pending oldest = inLogOrder.remove();

@@ -23,7 +23,7 @@ import java.util.List;
 public final class PendingState extends KeySource {
     private static final int CHANGES_MAX = 1_000_000;
 
-    /** So little is parsed on demand, without preparation. */
+    /** Up to this many bytes are parsed on demand, without {@link #prepare}. */
     private static final long UNPREPARED_BYTES_MAX = 256 << 10;
 
     private final RaftLog log;
@@ -37,7 +37,7 @@ public final class PendingState extends KeySource {
     private long readIndex;
     private long switchIndex;
 
-    /** Of a log that keeps in memory all that {@code store} has not applied. Its work is charged to {@code budget}. */
+    /** {@code log} must keep in memory all entries that {@code store} has not applied. Work is charged to {@code budget}. */
     public PendingState(RaftLog log, StateMachine store, TurnBudget budget) {
         this.budget = budget;
         this.log = log;
@@ -45,7 +45,7 @@ public final class PendingState extends KeySource {
     }
 
     /**
-     * Does the parsing that {@link #catchUp} and a look at these keys would need, so that they are quick. Returns false if the turn's
+     * Does the parsing that {@link #catchUp} and a lookup of these keys would need, so that they are quick. Returns false if the turn's
      * budget ran out first; the next call continues.
      */
     public boolean prepare(List<ByteString> keys) {
@@ -56,12 +56,12 @@ public final class PendingState extends KeySource {
                 || keys.stream().allMatch(key -> pending.prepare(key.toByteArray(), budget));
     }
 
-    /** Whether {@link #catchUp} and a look at any key are quick without {@link #prepare}. */
+    /** Whether {@link #catchUp} and a lookup of any key are quick without {@link #prepare}. */
     public boolean isPrepared() {
         return readAppended(true) && pending.unparsedBytes() <= UNPREPARED_BYTES_MAX;
     }
 
-    /** Reads what was appended since the last time; false if nothing can be judged before more is applied. */
+    /** Reads the newly appended entries. Returns false if more must be applied before a transaction can be evaluated. */
     public boolean catchUp() {
         readAppended(false);
         return readIndex == log.lastIndex()
@@ -69,7 +69,7 @@ public final class PendingState extends KeySource {
                 && appliedIndex >= log.base().index();
     }
 
-    /** Returns false if it has paused for the budget. */
+    /** Returns false if the budget ran out first. */
     private boolean readAppended(boolean mayPause) {
         forgetApplied();
         if (appliedIndex < log.base().index()) {
@@ -89,12 +89,12 @@ public final class PendingState extends KeySource {
         return true;
     }
 
-    /** Not beyond the format upgrade until the store has that: only the store knows the keys from before. */
+    /** Reading stops at the format upgrade until that is applied, because only the store has the older keys. */
     private boolean readsOn() {
         return pending.size() < CHANGES_MAX && (switchIndex == 0 || store.switchIndex() > 0);
     }
 
-    /** Leaves to the store what that has by now. */
+    /** Drops the changes that the store has applied. */
     public void forgetApplied() {
         appliedIndex = store.appliedIndex();
         pending.forgetUpTo(appliedIndex);
@@ -135,13 +135,13 @@ public final class PendingState extends KeySource {
         return isStored(found) ? store.valueLength(key) : KeyValue.valueLength(found.keyValue());
     }
 
-    /** Whether the key has that revision and no deadline; with 0, whether it is absent. */
+    /** Whether the key has that revision and no TTL; with 0, whether it is absent. */
     public boolean hasRevisionWithoutDeadline(byte[] key, long revision) {
         KeyState found = find(key).state();
         return found == null ? revision == 0 : found.revision == revision && found.deadlineMillis == ExpiryIndex.NONE;
     }
 
-    /** Whether the key is there with a deadline that has come. */
+    /** Whether the key exists and its expiry time has passed. */
     public boolean isOverdue(ByteString key, long nowMillis) {
         KeyState found = find(key.toByteArray()).state();
         return found != null && found.deadlineMillis != ExpiryIndex.NONE && found.deadlineMillis <= nowMillis;
@@ -150,7 +150,7 @@ public final class PendingState extends KeySource {
     private void readChanges(long index, Entry entry) {
         parser.parse(entry);
         if (Format.isSwitch(entry)) {
-            // Nothing is judged before this is applied, and with it all before.
+            // No transaction is evaluated until the upgrade is applied, so earlier changes are not needed.
             switchIndex = index;
             pending.forgetUpTo(index);
         }

@@ -26,13 +26,13 @@ import java.util.Map;
 /** Computes a transaction's result and the changes to log, without modifying the {@link KeySource}. */
 public final class TransactionEvaluator {
 
-    /** Of the values whose expiry time it changes: every node copies them when it applies the entry. */
+    /** Limits the values whose expiry time a transaction changes, because every node copies them when it applies the entry. */
     private static final long RENEWED_BYTES_MAX = 64 << 20;
 
-    /** Of the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
+    /** Limits the values that steps copy or pad. They stay in memory until the transaction is evaluated. */
     private static final long COPIED_BYTES_MAX = Limits.VALUE_BYTES_MAX_HIGHEST;
 
-    /** A step takes about as long as encoding so many bytes. */
+    /** A step takes about as long as encoding this many bytes. */
     private static final int STEP_WORK_BYTES = 512;
 
     /** A key that a step has changed. */
@@ -46,7 +46,7 @@ public final class TransactionEvaluator {
             deadlineBefore = deadline(before);
         }
 
-        /** What the log has to say of the key; null if it ends as it began. */
+        /** Returns the operation to log for the key, or null if its net change is nothing. */
         private Operation operation() {
             if (revision(after) == VersionedValue.OWN_REVISION) {
                 return Operation.SET;
@@ -73,10 +73,10 @@ public final class TransactionEvaluator {
     private long answerBytes;
     private long copiedBytes;
 
-    /** The drafts that are not among the changes yet; null until all steps are taken. */
+    /** The drafts that have yet to be added to {@link #changes}. Null until all steps have run. */
     private Iterator<Map.Entry<ByteString, Draft>> unlisted;
 
-    /** A condition and its step are mostly of one key. */
+    /** Caches the last lookup, because a condition and its step usually have the same key. */
     private ByteString foundKey;
 
     private KeyState found;
@@ -105,12 +105,12 @@ public final class TransactionEvaluator {
         return verdict;
     }
 
-    /** What becomes of each key in the end; none if it does not hold. */
+    /** Returns the net change of each key, which is none if the transaction failed. */
     public List<Change> changes() {
         return changes;
     }
 
-    /** Whether it needs a line: for its changes, or so that no other copy of it can make any. */
+    /** Whether it needs a log entry: for its changes or, after a retry, to keep a delayed duplicate from taking effect. */
     public boolean needsLine() {
         return !changes.isEmpty() || (request.getResent() && !onlyReads());
     }
@@ -120,7 +120,7 @@ public final class TransactionEvaluator {
         return restsOnIndex;
     }
 
-    /** What the values and the first deadlines that it sets take of memory; 0 if it sets none. */
+    /** Returns the memory of the values and new TTLs that the transaction sets. */
     public long addedBytes(DataMemory memory) {
         long bytes = deadlineBytes(memory);
         for (Change change : changes) {
@@ -132,7 +132,7 @@ public final class TransactionEvaluator {
         return bytes;
     }
 
-    /** Whether its keys take more memory afterwards than before. */
+    /** Whether its keys use more memory afterwards than before. */
     public boolean grows(DataMemory memory) {
         long bytes = deadlineBytes(memory);
         for (Map.Entry<ByteString, Draft> each : drafts.entrySet()) {
@@ -207,7 +207,7 @@ public final class TransactionEvaluator {
         return new TxnResult(false, false, isSettled(), false, at, version(key, present), List.of(), nowMillis);
     }
 
-    /** Its place; -1 if all hold. */
+    /** Returns the index of the first condition that fails, or -1. */
     private int firstFailing(List<KeyCondition> conditions) {
         for (int i = 0; i < conditions.size(); i++) {
             if (!holds(conditions.get(i), find(conditions.get(i).getKey()))) {
@@ -235,7 +235,7 @@ public final class TransactionEvaluator {
         };
     }
 
-    /** Null if the transaction fails by it. */
+    /** Runs one step. Returns null if the step makes the transaction fail. */
     private TxnResult.Step take(KeyStep step) throws TooLargeException {
         boolean isSkipped = firstFailing(step.getConditionsList()) >= 0
                 || (Transactions.hasSource(step) && find(step.getSource()) == null);
@@ -337,7 +337,7 @@ public final class TransactionEvaluator {
         }
     }
 
-    /** 0 for none, -1 for one that does not lie ahead. */
+    /** Returns the expiry time after the step: 0 for none, or -1 if it has already passed. */
     private long nextDeadline(KeyStep step, long present) throws TooLargeException {
         if (!step.hasMillisFromNow() && !(step.hasMillisLater() && present > 0)) {
             return 0;
@@ -432,7 +432,7 @@ public final class TransactionEvaluator {
                 : state.written;
     }
 
-    /** Of the value, in bytes; 0 if the key is absent. */
+    /** Returns the value's length in bytes; 0 if the key is absent. */
     private int length(ByteString key, KeyState state) {
         return state == null
                 ? 0

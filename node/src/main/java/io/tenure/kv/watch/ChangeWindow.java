@@ -18,7 +18,7 @@ import java.util.function.IntUnaryOperator;
 
 /** The key changes of a range of committed entries, parsed once for all watchers. */
 final class ChangeWindow {
-    /** Of an answer, unless one entry alone has more. */
+    /** Limits a response, unless the changes of a single entry are larger. */
     private static final int ANSWER_BYTES_MAX = 256 << 10;
 
     private static final int OVERHEAD_BYTES = 100;
@@ -62,7 +62,7 @@ final class ChangeWindow {
     private long lastIndex;
     private long bytes;
 
-    /** It has the entries after this one. */
+    /** Returns the index just before the window's first entry. */
     long baseIndex() {
         return baseIndex;
     }
@@ -71,7 +71,7 @@ final class ChangeWindow {
         return lastIndex;
     }
 
-    /** Is empty, and goes on after {@code index}. */
+    /** Empties the window, which then starts after {@code index}. */
     void reset(long index) {
         changes.clear();
         prefixes.clear();
@@ -86,7 +86,7 @@ final class ChangeWindow {
                 && (entry.length() <= LineParser.STEP_BYTES || budget.finish(() -> parser.decodeSome(entry)));
     }
 
-    /** Takes the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
+    /** Adds the next entry. {@code changed} sees its keys before {@link #lastIndex} goes up. */
     void add(Entry entry, Consumer<byte[]> changed) {
         parser.parse(entry);
         // A leader changes keys on its own only to delete those that have expired.
@@ -107,7 +107,7 @@ final class ChangeWindow {
         lastIndex++;
     }
 
-    /** Lets the oldest entries go if it has more than that; many at once, as all others move. */
+    /** Drops the oldest changes if the window is too large. It drops a quarter at once, because the rest must be shifted. */
     void trim(long bytesMax) {
         if (bytes <= bytesMax) {
             return;
@@ -122,7 +122,7 @@ final class ChangeWindow {
         prefixes.clear();
     }
 
-    /** The next changes for a poll that has come to {@link #baseIndex} at least, which it passes. */
+    /** Returns the poll's next changes, and advances it past them. The poll must have reached {@link #baseIndex}. */
     WatchReply take(Poll poll) {
         List<KeyChange> found = new ArrayList<>();
         long upTo = Math.min(lastIndex, poll.untilIndex);
@@ -156,7 +156,6 @@ final class ChangeWindow {
         return from -> prefixes.next(span.start(), length, from, changes.size());
     }
 
-    /** Changes that it has after that index. */
     int countAfter(long index) {
         return changes.size() - firstAfter(index);
     }

@@ -28,7 +28,7 @@ final class IdlePolls {
                 .add(poll);
     }
 
-    /** Whether it was here. */
+    /** Returns whether the poll was idle. */
     boolean remove(Poll poll) {
         ByteBuffer prefix = prefixOf(poll);
         Map<ByteBuffer, Set<Poll>> byPrefix = byLength.get(prefix.remaining());
@@ -66,7 +66,7 @@ final class IdlePolls {
         return found;
     }
 
-    /** Those that want nothing beyond that index, in a list of their own. */
+    /** Returns a new list of the polls whose requested range of indexes ends at or before {@code index}. */
     List<Poll> endingBy(long index) {
         return bounded.isEmpty()
                 ? List.of()

@@ -15,7 +15,7 @@ final class Poll {
     final long dueNanos;
     final Watcher watcher;
 
-    /** Up to here the log has been searched for it. */
+    /** The last log index that has been searched for this poll. */
     long searchedIndex;
 
     Poll(long number, KeyInterval span, WatchRequest request, long now, Watcher watcher) {
@@ -28,12 +28,11 @@ final class Poll {
         searchedIndex = afterIndex;
     }
 
-    /** There is nothing more for it up to {@code index}. */
+    /** Marks the log as searched up to {@code index}. */
     void passTo(long index) {
         searchedIndex = Math.max(searchedIndex, Math.min(index, untilIndex));
     }
 
-    /** What it takes of memory. */
     int bytes() {
         return OVERHEAD_BYTES + span.bytes();
     }

@@ -11,10 +11,10 @@ import java.util.function.IntFunction;
  * since its last poll. If that compared keys, a thousand watchers that fell behind once would never catch up.
  */
 final class PrefixHashes {
-    /** Each takes four bytes a key. Prefixes of further lengths are looked for in all keys. */
+    /** Each cached length uses four bytes per key. A prefix of any further length is compared with all keys. */
     private static final int LENGTHS_MAX = 8;
 
-    /** Of the first so many keys. */
+    /** The prefix hashes of the first {@code count} keys. */
     private static final class Hashes {
         private int[] values = new int[0];
         private int count;
@@ -27,12 +27,12 @@ final class PrefixHashes {
         this.keyAt = keyAt;
     }
 
-    /** The keys have moved, or are gone. */
+    /** Call it whenever keys are removed from the list. */
     void clear() {
         byLength.clear();
     }
 
-    /** The first place in {@code from} to {@code to} whose key may begin with so many bytes of {@code prefix}; else {@code to}. */
+    /** Returns the first position from {@code from} on whose key may share {@code length} bytes with {@code prefix}, or {@code to}. */
     int next(byte[] prefix, int length, int from, int to) {
         if (length == 0 || (byLength.size() == LENGTHS_MAX && !byLength.containsKey(length))) {
             return from;

@@ -4,12 +4,12 @@ import io.tenure.protocol.proto.WatchReply;
 
 /** The client of one poll for changes. It gets exactly one response. */
 public interface Watcher {
-    /** Whether it has read what it was sent before; else its changes wait in the log. */
+    /** Whether the client has read its earlier responses. Until it has, its changes stay in the log. */
     boolean hasRoom();
 
-    /** That is all up to {@code index}. */
+    /** Delivers all matching changes up to {@code index}. */
     void onChanges(long index, WatchReply reply);
 
-    /** This node is cut off, or has not come so far. */
+    /** Reports that this node is partitioned from the leader, or has not reached the requested index. */
     void onNotCurrent();
 }

@@ -27,17 +27,17 @@ public final class Watches {
 
     private static final long POLL_BYTES_MAX = 8 << 20;
 
-    /** Heartbeats share the thread. Work is counted in bytes that are copied, and in what takes as long. */
+    /** Limits a turn, because heartbeats share the thread. One unit of work takes about as long as copying a byte. */
     private static final long WORK_A_TURN = 2 << 20;
 
     private static final long COMPARISON_WORK = 16;
     private static final long KEY_WORK = 256;
     private static final long POLL_WORK = 1024;
 
-    /** After so long without a poll, entries are parsed no more. */
+    /** After this long without a poll, applied entries are no longer parsed. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Before the files are asked again for what was not durable, or a watcher whether it has room. */
+    /** The delay before rereading entries that were not on disk yet, or rechecking a slow watcher. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final HistoryFeed feed;
@@ -71,10 +71,10 @@ public final class Watches {
     private long pollBytes;
     private long askedIndex = HistoryFeed.NO_QUESTION;
     private long askAtNanos;
-    /** The files begin after this, or later. */
+    /** The log files are known to be compacted at least up to this index. */
     private long compactedIndex;
 
-    /** Makes them; {@code isCurrent} tells whether this node has kept up with a leader of late. */
+    /** {@code isCurrent} returns whether this node has recently been up to date with a leader. */
     public Watches(HistoryFeed feed, StoreReader store, Clock clock, BooleanSupplier isCurrent) {
         this.feed = feed;
         this.store = store;
@@ -83,7 +83,7 @@ public final class Watches {
         parsing = new TurnBudget(clock);
     }
 
-    /** Takes a well-formed request, and may answer it at once; false if too many wait. */
+    /** Accepts a valid request, and may respond at once. Returns false if too many polls are pending. */
     public boolean poll(KeyInterval span, WatchRequest request, Watcher watcher) {
         if (pollBytes > POLL_BYTES_MAX) {
             return false;
@@ -116,14 +116,14 @@ public final class Watches {
         return all.size();
     }
 
-    /** Does what is due, within bounds; whether more is. */
+    /** Does a bounded amount of work, and returns whether more is due. */
     public boolean turn() {
         if (!isFollowing) {
             return false;
         }
         long now = clock.nanoTime();
         work = 0;
-        // Before any search, and beside its share of work: under load answers become larger, and not later.
+        // Parse first, with a separate budget, so that load makes responses larger instead of later.
         takeApplied();
         boolean hasMore = work >= WORK_A_TURN || parsing.isSpent();
         work = 0;
@@ -156,7 +156,6 @@ public final class Watches {
         return hasMore;
     }
 
-    /** When the next turn is due. */
     public long wakeAtNanos() {
         if (!isFollowing) {
             return Stage.NEVER;
@@ -199,7 +198,7 @@ public final class Watches {
 
     private void onChanged(byte[] key) {
         if (work > 2 * WORK_A_TURN && !idle.isEmpty()) {
-            // One entry can't be cut in two, but the searches of those who are woken can wait.
+            // An entry must be added in one turn. Waking all polls defers their comparisons to later turns.
             all.forEach(this::wake);
         }
         work += KEY_WORK + (long) idle.prefixLengths() * key.length;
@@ -256,7 +255,7 @@ public final class Watches {
             askAtNanos = now + RETRY_NANOS;
         }
         askedIndex = HistoryFeed.NO_QUESTION;
-        // Those who read on together don't all ask at once.
+        // Keep the preceding entries, because watchers that replay the same range do not all poll at the same time.
         if (read.firstIndex() == fromFiles.lastIndex() + 1) {
             fromFiles.trim(feed.keptBytesMax());
         } else {
@@ -290,7 +289,7 @@ public final class Watches {
         }
     }
 
-    /** Where it goes on; null if memory does not have that. */
+    /** Returns the window that has the poll's next entry, or null if that entry is not in memory. */
     private ChangeWindow windowOf(Poll poll) {
         if (poll.searchedIndex >= recent.baseIndex()) {
             return recent;
@@ -327,7 +326,7 @@ public final class Watches {
         }
     }
 
-    /** A watcher asks the nearest node first each time, and must not lose its whole wait at one that is cut off. */
+    /** Fails at once on a partitioned node. A client tries the nearest node first, and must not spend its whole timeout there. */
     private void waitOrLeave(Poll poll) {
         if (isCurrent.getAsBoolean()) {
             idle.add(poll);
@@ -336,7 +335,7 @@ public final class Watches {
         }
     }
 
-    /** That nothing has happened would be true for ever at a node that is cut off. */
+    /** Ends a poll that has timed out. A partitioned node must not report "no changes", which it would do forever. */
     private void onDue(Poll poll) {
         if (idle.remove(poll)) {
             poll.passTo(recent.lastIndex());

@@ -3,17 +3,15 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * How long this leader may believe that no other one has committed anything (docs/internals/lease.md, 3). The lease counts from the
- * send time of the majority-th newest message whose promise was granted, never from the arrival of the answer, and the leader
- * finds the send time by the sequence number that the answer echoes: with several messages in flight, "the last one sent"
- * would be later than the promise. It lasts for what that message asked for, not for what messages ask for by now: the length
- * may change from one to the next.
+ * Computes the leader's lease, during which no other leader can commit (docs/internals/lease.md, 3). It lasts while the promises of a
+ * majority do. Each promise counts from when its request was sent, never from the reply's arrival. The reply echoes a sequence number that
+ * identifies the request, because several may be in flight, with different send times and lease lengths.
  */
 public final class LeaderLease {
-    /** Of a time: it did not come. */
+    /** The time of an event that has not happened. */
     public static final long NEVER = Long.MIN_VALUE;
 
-    /** Messages sent within this time share a number, and count from the first one's time, which is safe. */
+    /** Messages sent within this interval share a sequence number and the first one's send time, which can only shorten the lease. */
     private static final long SEQ_SPAN_NANOS = 1_000_000;
 
     private static final long NOTHING_SENT = -1;
@@ -22,23 +20,23 @@ public final class LeaderLease {
     private int selfSlot;
     private final ClockDrift clock;
     private long[] ackSendNanos;
-    /** By member: how long its promises may be trusted, those to be kept for longest. */
+    /** For each member, the latest time until which one of its promises can be relied on. */
     private long[] ackEndNanos;
 
     private long[] ackSeq;
-    /** By number, modulo the length: what is older than that many numbers is forgotten. */
+    /** Send times, in a ring buffer indexed by sequence number. */
     private final long[] sentNanos;
 
     private final long[] sentSeq;
-    /** The length that the message asked for, or {@link #NOTHING_SENT}. */
+    /** The lease length that each message requested, or {@link #NOTHING_SENT}. */
     private final long[] sentLeaseMillis;
 
     private long longestAskedMillis;
     private long seq;
     private long epoch;
-    /** Whether nothing is claimed, as leadership is on its way to another node. */
+    /** Whether the lease has been given up for a leadership transfer. */
     private boolean suspended;
-    /** First number of this epoch: promises made to earlier ones count for nothing. */
+    /** The first sequence number of this epoch. Promises in replies to earlier messages are ignored. */
     private long epochSeq;
 
     public LeaderLease(Quorum quorum, int members, int selfSlot, ClockDrift clock, long leaseMillis, int sentMax) {
@@ -57,7 +55,7 @@ public final class LeaderLease {
     }
 
     /**
-     * Counts by another configuration from now on. Each member keeps its promises, but the lease may end sooner than before.
+     * Switches to the quorum of another configuration. Each member keeps its promises, but the lease may end sooner than before.
      *
      * @param oldSlots for each member of the new configuration, its slot so far; negative if it had none
      */
@@ -75,7 +73,7 @@ public final class LeaderLease {
         return moved;
     }
 
-    /** Number for a message that leaves now and asks for a promise of that length, or 0 for none. */
+    /** Returns the sequence number for a message that is sent now. {@code leaseMillis} is 0 if it requests no promise. */
     public long seqFor(long now, long leaseMillis) {
         if (seq == 0 || now - sentNanos[slot(seq)] >= SEQ_SPAN_NANOS || asksForOther(leaseMillis)) {
             newSeq(now);
@@ -90,12 +88,12 @@ public final class LeaderLease {
         return asked != NOTHING_SENT && asked != leaseMillis;
     }
 
-    /** The last number given; what gets a larger one leaves later. */
+    /** Returns the latest sequence number. Any message with a higher one is sent after this call. */
     public long lastSeq() {
         return seq;
     }
 
-    /** Begins a new number: an answer to it proves contact after this moment (ReadIndex; thesis, 6.4). */
+    /** Starts a new sequence number. A reply to it proves contact after this moment (ReadIndex; thesis, 6.4). */
     public long newSeq(long now) {
         seq++;
         sentNanos[slot(seq)] = now;
@@ -126,7 +124,7 @@ public final class LeaderLease {
         return sent;
     }
 
-    /** Epoch of what is claimed now, within the term (docs/internals/lease.md, 6.1). */
+    /** Returns the lease's epoch within the term. It rises when the leader resumes after a release (docs/internals/lease.md, 6.1). */
     public long epoch() {
         return epoch;
     }
@@ -135,7 +133,7 @@ public final class LeaderLease {
         return suspended;
     }
 
-    /** Nothing is claimed, and no promise counts, until {@link #resume}. */
+    /** Gives up the lease, and ignores promises until {@link #resume}. */
     public void suspend() {
         suspended = true;
     }
@@ -149,7 +147,7 @@ public final class LeaderLease {
         Arrays.fill(ackEndNanos, NEVER);
     }
 
-    /** The largest number that a majority, this node included, has answered. */
+    /** The highest sequence number that a majority, this node included, has answered. */
     public long quorumSeq() {
         ackSeq[selfSlot] = seq;
         return quorum.reached(ackSeq);
@@ -161,7 +159,7 @@ public final class LeaderLease {
         return answered > 0 && sentSeq[slot(answered)] == answered ? sentNanos[slot(answered)] : none;
     }
 
-    /** Send time of the majority-th newest promise, this node's own being now; or {@code none} if there is none. */
+    /** Returns the latest send time since which a majority, including this node, has promised a lease, or {@code none}. */
     public long quorumSendNanos(long now, long none) {
         ackSendNanos[selfSlot] = now;
         long reached = quorum.reached(ackSendNanos);

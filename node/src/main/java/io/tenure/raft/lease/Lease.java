@@ -3,26 +3,24 @@ package io.tenure.raft.lease;
 import java.util.Arrays;
 
 /**
- * A leader's right to answer reads alone, as published to the read path (docs/internals/lease.md, 8.1). Immutable.
+ * A leader's right to serve reads locally, as published to the read path (docs/internals/lease.md, 8.1). Immutable.
  *
  * @param term term of the leader
  * @param epoch lease epoch within the term
- * @param endNanos on this node's monotonic clock: no answer may rest on the lease at or after it
+ * @param endNanos on this node's monotonic clock: the lease is invalid from then on
  * @param readIndexFloor the applied index must have reached it before a read
  * @param limbo keys that the lease does not cover, as hashes (docs/internals/lease.md, 5.2)
  */
 public record Lease(long term, long epoch, long endNanos, long readIndexFloor, Limbo limbo) {
 
-    /** Whether {@code other} speaks for the same leadership and epoch, so that a read may span both records. */
+    /** Whether {@code other} has the same term and epoch, so that a read may start under one lease and finish under the other. */
     public boolean sameHolderAs(Lease other) {
         return other != null && term == other.term && epoch == other.epoch;
     }
 
-    /** A set of key hashes: entries that an earlier leader may have committed and acknowledged unknown to this one. */
+    /** The hashes of the keys that a lease does not cover, because a write to them may be committed without this node knowing it. */
     public static final class Limbo {
-        /** No key. */
         public static final Limbo NONE = new Limbo(new long[0], false);
-        /** Every key. */
         public static final Limbo ALL = new Limbo(new long[0], true);
 
         private final long[] sortedHashes;
@@ -50,7 +48,6 @@ public record Lease(long term, long epoch, long endNanos, long readIndexFloor, L
             return all ? Integer.MAX_VALUE : sortedHashes.length;
         }
 
-        /** Whether no key is in limbo. */
         public boolean isEmpty() {
             return !all && sortedHashes.length == 0;
         }

@@ -1,38 +1,37 @@
 package io.tenure.raft.lease;
 
 /**
- * The length of the longest lease that this node may still owe, which it notes durably before it promises one, as after a restart
- * it knows no more than that (docs/internals/lease.md, 7.1). Once every longer promise is over a shorter length is noted: else one slow election,
- * or a day with other settings, would make the first write after every later restart wait.
+ * Tracks the length of the longest lease promise that may still be valid. It is persisted before a promise is sent, and is all that a
+ * restarted node knows of its promises (docs/internals/lease.md, 7.1). It is lowered once the longer promises have expired. Otherwise one
+ * slow election or an old setting would delay the first write after every later restart.
  */
 public final class LongestPromise {
     private final ClockDrift clock;
     private long sinceBootMillis;
-    /** The longest of the promises that are clearly shorter than the noted length; the others are over at {@link #longUntilNanos}. */
+    /** The longest of the promises that are well below the persisted length. All others expire by {@link #longUntilNanos}. */
     private long shorterMillis;
 
     private long longUntilNanos;
 
-    /** Starts with the length that earlier lives have noted. */
     public LongestPromise(ClockDrift clock, long bootNanos, long notedMillis) {
         this.clock = clock;
         this.longUntilNanos = bootNanos + clock.surelyPassedNanos(notedMillis);
     }
 
-    /** The longest since this node started. */
+    /** Returns the length of the longest promise since boot. */
     public long sinceBootMillis() {
         return sinceBootMillis;
     }
 
     /**
-     * A lease of that length is promised at {@code now}.
+     * Records a promise.
      *
-     * @param mayShorten whether a shorter length than the noted one may take its place
-     * @return the length to note before the promise leaves; {@code notedMillis} if that is still right
+     * @param mayShorten whether the persisted length may be lowered
+     * @return the length to persist before the promise is sent, which may be unchanged
      */
     public long onPromise(long now, long leaseMillis, long notedMillis, boolean mayShorten) {
         sinceBootMillis = Math.max(sinceBootMillis, leaseMillis);
-        // Each change is a write that messages wait for: not for a little.
+        // Each change delays messages by a disk write, so a reduction of less than a quarter is not worth it.
         if (leaseMillis > notedMillis - notedMillis / 4) {
             longUntilNanos = Math.max(longUntilNanos, now + clock.surelyPassedNanos(leaseMillis));
         } else {

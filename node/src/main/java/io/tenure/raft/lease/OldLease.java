@@ -1,8 +1,8 @@
 package io.tenure.raft.lease;
 
 /**
- * What a voter still owes an earlier leader: for {@code remainingMillis} from the arrival of the vote reply, that leader
- * may believe in its lease (docs/internals/lease.md, 2).
+ * A voter's unexpired promise to an earlier leader: for {@code remainingMillis} from the arrival of the vote reply, that leader may rely on
+ * its lease (docs/internals/lease.md, 2).
  *
  * @param holder node id of the earlier leader, or {@link #UNKNOWN} for promises that a restart made the voter forget
  * @param term term of the promise
@@ -10,6 +10,6 @@ package io.tenure.raft.lease;
  * @param remainingMillis of real time, rounded up
  */
 public record OldLease(int holder, long term, long epoch, long remainingMillis) {
-    /** Anybody: a restarted voter does not know whom it promised. */
+    /** Could be any node, because a restarted voter does not know which leaders it made promises to. */
     public static final int UNKNOWN = -1;
 }

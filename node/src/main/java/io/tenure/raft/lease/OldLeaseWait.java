@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a candidate, and then leader, still has to wait for before it may advance the commit index: the leases that its
- * voters told it of, one per holder (docs/internals/lease.md, 4). A holder that has answered in this term is proven stopped, as it
- * can never again be leader of an older one; its lease needs no wait. Nor does one that its holder has released.
+ * The earlier leaders' leases that must end before a new leader may advance the commit index, as its voters reported them
+ * (docs/internals/lease.md, 4). There is no wait for a released lease, or for a holder that has replied in this term, because that node can
+ * never lead an older term again.
  */
 public final class OldLeaseWait {
     private final int self;
@@ -19,7 +19,7 @@ public final class OldLeaseWait {
     private final Releases releases;
     private final Map<Integer, Wait> waitByHolder = new TreeMap<>();
 
-    /** Term and epoch of the latest promise that was told of, and the end of the longest. */
+    /** The term and epoch of the latest reported promise, and the time at which all of them have expired. */
     private record Wait(long term, long epoch, long deadlineNanos) {
         Wait and(Wait other) {
             Wait later = other.term > term || (other.term == term && other.epoch > epoch) ? other : this;
@@ -27,7 +27,6 @@ public final class OldLeaseWait {
         }
     }
 
-    /** Opens the wait of an election: nobody but the candidate itself is known to have stopped. */
     public OldLeaseWait(int self, Set<Integer> possibleHolders, ClockDrift clock, Releases releases) {
         this.self = self;
         this.possibleHolders = possibleHolders;
@@ -36,7 +35,7 @@ public final class OldLeaseWait {
         heard.add(self);
     }
 
-    /** Takes in what a voter still owes; {@code now} is when it is processed, and later is safer. */
+    /** Adds a voter's unexpired promises. They count from {@code now}, so a delay only lengthens the wait, which is safe. */
     public void merge(long now, List<OldLease> leases) {
         for (OldLease lease : leases) {
             boolean stopped = lease.holder() == self
@@ -50,7 +49,7 @@ public final class OldLeaseWait {
         dropUnknownIfAllHeard();
     }
 
-    /** Proof of stop: {@code node} has answered a vote request or an AppendEntry in this term. */
+    /** Records a reply of {@code node} in this term, which proves that its earlier leases have ended. */
     public void heardFrom(int node) {
         heard.add(node);
         waitByHolder.remove(node);
@@ -76,7 +75,7 @@ public final class OldLeaseWait {
         return wait.deadlineNanos - now <= 0 || releases.cover(holder, wait.term, wait.epoch);
     }
 
-    /** The unknown holder can be any voter, or a learner whose promotion this node has not seen. It is nobody once all have answered. */
+    /** The unknown holder can be any voter, or a learner whose promotion this node has not seen. So all of them must reply. */
     private void dropUnknownIfAllHeard() {
         if (heard.containsAll(possibleHolders)) {
             waitByHolder.remove(OldLease.UNKNOWN);

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The lease promises that this node has made as a voter (docs/internals/lease.md, 2). One per holder, kept through term changes:
- * only time ends it, or the holder's own word. That is what makes a chain of three leaders safe. Promises are not
- * written to disk; after a restart everything that may have been promised is one promise to an unknown holder.
+ * This node's lease promises: commitments to report a leader's remaining lease to later candidates (docs/internals/lease.md, 2). There is
+ * one per leader. It ends only by expiry or release, not by a term change, so a third leader still learns of the first one's lease.
+ * Promises are not persisted. After a restart, one promise to an unknown holder replaces them all.
  */
 public final class Promises {
     private record Promise(long term, long epoch, long deadlineNanos) {}
@@ -30,7 +30,7 @@ public final class Promises {
         unknownUntilNanos = bootNanos + clock.surelyPassedNanos(promisedMillisMax);
     }
 
-    /** Promises {@code holder} to tell later candidates until {@code leaseMillis} have really passed that it may hold a lease. */
+    /** Promises to report the lease of {@code holder} to candidates until {@code leaseMillis} of real time have passed. */
     public void grant(long now, int holder, long term, long epoch, long leaseMillis) {
         long deadline = now + clock.surelyPassedNanos(leaseMillis);
         Promise old = byHolder.get(holder);
@@ -44,7 +44,7 @@ public final class Promises {
                 new Promise(newer ? term : old.term, newer ? epoch : old.epoch, Math.max(old.deadlineNanos, deadline)));
     }
 
-    /** Everything still owed, rounded up: what a vote reply carries, and what a candidate merges of its own. */
+    /** Returns the promises that are neither expired nor released, for a vote reply or this node's own election. */
     public List<OldLease> remaining(long now) {
         List<OldLease> remaining = new ArrayList<>();
         byHolder.values().removeIf(promise -> promise.deadlineNanos - now <= 0);

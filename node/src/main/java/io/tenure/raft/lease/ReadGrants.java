@@ -36,7 +36,7 @@ public final class ReadGrants {
         }
     }
 
-    /** A majority has had the entries up to an index since some time. */
+    /** Records when the entries up to {@code index} reached a majority. */
     private record Reached(long index, long sinceNanos) {}
 
     private final long lengthNanos;
@@ -53,7 +53,7 @@ public final class ReadGrants {
     private int awaited = NOBODY;
 
     /**
-     * Starts a leadership.
+     * Creates the state of a new leader.
      *
      * @param presumed the followers that an earlier leader may have granted a lease to
      * @param matchIndexOf up to where a holder has acknowledged this leader's log
@@ -83,7 +83,7 @@ public final class ReadGrants {
         return true;
     }
 
-    /** Forgets the holders that {@code isNamed} rejects, once their leases have ended or {@code hasDropped} says that they know. */
+    /** Removes the nodes that are no longer configured as holders, once their read leases have expired or they have dropped them. */
     public void forgetFormerHolders(long now, IntPredicate isNamed, IntPredicate hasDropped) {
         grants.removeIf(
                 grant -> !isNamed.test(grant.holder) && (!mayBeValid(grant, now) || hasDropped.test(grant.holder)));
@@ -94,10 +94,10 @@ public final class ReadGrants {
     }
 
     /**
-     * Returns up to where the log may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
+     * Returns the highest index that may be committed. Call it in each turn in which no earlier leader's lease can be valid any more.
      *
      * @param majorityIndex up to here a majority has the log
-     * @param onSuspended is told of each holder that has made an entry wait for too long
+     * @param onSuspended is called for each holder that has made an entry wait for too long
      */
     public long committable(long now, long majorityIndex, long commitIndex, IntConsumer onSuspended) {
         if (areOldLeadersPending) {

@@ -1,16 +1,14 @@
 package io.tenure.raft.lease;
 
 /**
- * A holder says that its lease is over: it claims nothing any more by what it was promised in this term up to this epoch, or
- * in any earlier term (docs/internals/lease.md, 6.1). Once true, that is true for ever, whoever passes it on and however late it
- * comes.
+ * A leader's statement that it no longer uses any lease up to this term and epoch (docs/internals/lease.md, 6.1). It stays true forever, so
+ * it may be forwarded or delayed.
  *
- * @param holder node id of who held the lease
- * @param term term of its leadership
- * @param epochUpTo last lease epoch of that term that is over, {@link #ALL_EPOCHS} if it will have no other
+ * @param holder the node ID of that leader
+ * @param epochUpTo the last released epoch of {@code term}, or {@link #ALL_EPOCHS}
  */
 public record Release(int holder, long term, long epochUpTo) {
-    /** The leadership is over, too. */
+    /** Releases the whole term, in which the holder will never lead again. */
     public static final long ALL_EPOCHS = Long.MAX_VALUE;
 
     /** Whether what was promised in that epoch is released. */

@@ -4,17 +4,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The latest release that this node has heard of each holder. Kept for good, so that a promise which another voter still
- * remembers, or one renewed by a message that was late, is known to be void.
+ * The latest lease release of each leader. It is kept forever, to cancel promises that another voter still reports or that a delayed
+ * message has renewed.
  */
 public final class Releases {
     private final Map<Integer, Release> byHolder = new TreeMap<>();
 
     /**
-     * Takes in a release; an older one than is known says nothing new. Nor is anything kept of terms that this node has not
-     * reached: in such a one the holder may have stood alone, and it comes to lead in it yet if it loses its folder and rejoins.
-     *
-     * @param ownTerm of this node; it promised nobody anything in a later one
+     * Records a release, unless a later one is known. It is capped at {@code ownTerm}, beyond which this node has promised nothing. The
+     * holder may have campaigned alone in a later term, and could still lead that term after it loses its data directory and rejoins.
      */
     public void add(Release release, long ownTerm) {
         boolean isAhead = release.term() > ownTerm;
