@@ -49,9 +49,9 @@ final class AdaptiveTimingTest {
         }
     }
 
-    /** All that a follower sees of what its leader plans for is the lease. */
+    /** The lease length is all that a follower learns of its leader's timing. */
     @Test
-    void theRoundTripCanBeToldByTheLease() {
+    void theRoundTripCanBeDerivedFromTheLease() {
         for (long micros = 0; micros <= 1_000_000; micros += 777) {
             long roundTrip = micros * 1000;
             long told = Timing.roundTripNanosOf(Timing.fitting(roundTrip).leaseMillis());
@@ -60,7 +60,7 @@ final class AdaptiveTimingTest {
     }
 
     @Test
-    void aLeaderFitsWhatItAsksForToItsSlowestFollower() {
+    void aLeaderFitsItsLeaseToItsSlowestFollower() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive());
 
         answer(leader, 100, 20, 93);
@@ -83,15 +83,15 @@ final class AdaptiveTimingTest {
         assertThat(leader.raft().timing()).isEqualTo(before);
     }
 
-    /** Shorter leases would end by the pauses that every JVM and every disk has. */
+    /** Ordinary JVM and disk pauses would end shorter leases. */
     @Test
-    void neighboursGetTheTimingOfProfileLan() {
+    void nearbyNodesGetTheTimingOfTheLanProfile() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive().leaseMillis(1200).electionMillis(1400, 2200));
         answer(leader, 400, 1, 1);
         assertThat(leader.raft().timing().leaseMillis()).isBetween(350L, 385L);
     }
 
-    /** A single late answer in a hundred is what the 99th of a hundred leaves out. */
+    /** The p99 ignores one late reply in a hundred. */
     @Test
     void oneLateAnswerChangesNothing() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive());
@@ -104,9 +104,9 @@ final class AdaptiveTimingTest {
         assertThat(leader.raft().timing()).isEqualTo(before);
     }
 
-    /** All heartbeats that waited for a follower are answered at once, and tell of one pause together, not of forty. */
+    /** After a pause, a follower replies to all forty queued heartbeats at once. */
     @Test
-    void aPauseOfOneFollowerIsOneLateAnswer() {
+    void aPauseOfOneFollowerCountsAsOneSample() {
         RoundTrips roundTrips = new RoundTrips(3);
         long sent = 0;
         for (int i = 0; i < 200; i++, sent += 50 * MILLI) {
@@ -132,9 +132,9 @@ final class AdaptiveTimingTest {
         assertThat(roundTrips.p99Nanos(1)).isEqualTo(MILLI);
     }
 
-    /** Two values beside a bound must not alternate: within a tenth below what is planned for, all stays as it is. */
+    /** The timing must not oscillate, so a round trip within a tenth below the planned one changes nothing. */
     @Test
-    void nearValuesChangeNothing() {
+    void smallChangesOfTheRoundTripAreIgnored() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive());
         answer(leader, 300, 20, 100);
         Timing before = leader.raft().timing();
@@ -147,7 +147,7 @@ final class AdaptiveTimingTest {
 
     /** Followers with different histories wait for longer than the lease of the leader they have now. */
     @Test
-    void aFollowerIsMorePatientThanItsLeadersLease() {
+    void aFollowersElectionTimeoutExceedsItsLeadersLease() {
         TestNode follower = TestNode.of(1, Tuning.of(3).adaptive());
         follower.receive(0, Peers.heartbeat(0, 1200, 1));
         assertThat(follower.raft().timing()).isEqualTo(Timing.fitting(300 * MILLI));
@@ -162,9 +162,8 @@ final class AdaptiveTimingTest {
         assertThat(follower.raft().role()).isEqualTo(Role.CANDIDATE);
     }
 
-    /** The length is on disk before a longer promise leaves. */
     @Test
-    void aLongerPromiseIsOnDiskBeforeItLeaves() {
+    void aLongerPromiseIsPersistedBeforeItIsSent() {
         TestNode follower = TestNode.of(1, Tuning.of(3).adaptive());
         follower.receive(0, Peers.heartbeat(0, 400, 1));
         follower.sent.clear();
@@ -182,9 +181,8 @@ final class AdaptiveTimingTest {
                 .hasSize(2);
     }
 
-    /** A lease lasts for what the message asked for that was answered, not for what the leader asks for by now. */
     @Test
-    void anAnswerEarnsTheLeaseThatItsMessageAskedFor() {
+    void aReplyGrantsTheLeaseLengthOfItsRequest() {
         LeaderLease lease = new LeaderLease(
                 Configuration.ofVoters(List.of(0, 1, 2)).quorum(), 3, 0, new ClockDrift(0.01), 350, 8192);
         long first = lease.seqFor(0, 350);
@@ -208,9 +206,8 @@ final class AdaptiveTimingTest {
         assertThat(lease.endNanos(10 * MILLI, -1)).isEqualTo(new ClockDrift(0.01).trustedNanos(1200));
     }
 
-    /** Nobody leads on for longer than that without answers, by the lease as it is now. */
     @Test
-    void aLeaderStepsDownByItsPresentLease() {
+    void aLeaderStepsDownAfterItsAdaptedLeaseLength() {
         TestNode leader = leaderWith(Tuning.of(3).adaptive());
         answer(leader, 200, 20, 93);
         long lease = leader.raft().timing().leaseMillis();
@@ -222,13 +219,10 @@ final class AdaptiveTimingTest {
         assertThat(leader.isLeader()).isFalse();
     }
 
-    /**
-     * Only the near follower was ever measured, and is gone; the other one is farther away than the fitted timing waits for. Each
-     * attempt must leave it more time, as nobody measures it before there is a leader, and for long enough.
-     */
+    /** Only the near follower was measured, and it is gone. Each election must allow the distant one more time, until it suffices. */
     @ParameterizedTest
     @ValueSource(longs = {300, 900})
-    void whoIsLeftMayBeFartherAwayThanWhoWasMeasured(long farMillis) {
+    void aLeaderIsElectedWhenOnlyADistantFollowerSurvives(long farMillis) {
         TestNode node = leaderWith(Tuning.of(3).adaptive().leaseMillis(200).electionMillis(220, 300));
         for (int i = 0; i < 400; i++) {
             node.wake();
@@ -258,13 +252,10 @@ final class AdaptiveTimingTest {
         assertThat(node.now).as("leads for 5 s on end").isLessThan(end);
     }
 
-    /**
-     * Two of three are left, and suddenly farther apart than both plan for. The loser of an election hears from the winner how long
-     * a lease to expect, so if the winner had learned nothing, neither would ever lead for long enough to measure the way.
-     */
+    /** The loser of an election adopts the winner's timing. Unless the winner lengthens it, neither leads long enough to measure. */
     @ParameterizedTest
     @ValueSource(longs = {105, 120, 130, 153, 175, 190})
-    void neitherOfTwoUndoesWhatTheOtherHasLearned(long oneWayMillis) {
+    void twoSurvivorsAdaptToASuddenlyLongerRoundTrip(long oneWayMillis) {
         Tuning tuning = Tuning.of(3).adaptive().leaseMillis(1200).electionMillis(1400, 2200);
         List<TestNode> left = List.of(
                 new TestNode(0, tuning, new SplittableRandom(1), 0),
@@ -276,7 +267,7 @@ final class AdaptiveTimingTest {
         assertThat(isLedFor(10_000, left, oneWayMillis, 60_000)).isTrue();
     }
 
-    /** Whether one of these nodes leads, with a lease, for so long on end before the time is up; to other nodes nothing gets through. */
+    /** Whether a leader holds its lease for {@code millis} without a gap, within {@code millisMax}. Other nodes get no messages. */
     private static boolean isLedFor(long millis, List<TestNode> nodes, long oneWayMillis, long millisMax) {
         PriorityQueue<Packet> wire = new PriorityQueue<>(Comparator.comparingLong(Packet::at));
         long now = nodes.get(0).now;

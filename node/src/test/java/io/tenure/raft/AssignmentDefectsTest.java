@@ -7,14 +7,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Defects seen in public solutions of the assignment: what they made go wrong must not be possible here. Two are not the core's:
- * (a), a term read from the wrong field of a line, is the line format's, and (k), a leader's commit printed as a follower's, is
- * dump.txt's. Of (m), no fsync, the core's half is here; the journal's is to force.
+ * Defects seen in public solutions of the assignment: what they made go wrong must not be possible here. Two are not the core's: (a), a
+ * term read from the wrong field of a line, is the line format's, and (k), a leader's commit printed as a follower's, is dump.txt's. Of
+ * (m), no fsync, the core's half is here; the journal's is to fsync.
  */
 final class AssignmentDefectsTest {
     /** (b) The election timer forgets the vote of the present term, which is then given twice. */
     @Test
-    void bTheElectionTimerTakesNoVoteBack() {
+    void theElectionTimerDoesNotClearTheVote() {
         TestNode voter = TestNode.of(0, Tuning.of(3));
         voter.receive(1, Peers.requestVote(2, EntryId.NONE));
         for (int i = 0; i < 5; i++) {
@@ -27,9 +27,9 @@ final class AssignmentDefectsTest {
         assertThat(voter.sentOf(Message.RequestVoteReply.class)).noneMatch(Message.RequestVoteReply::granted);
     }
 
-    /** (c) What is noted as the vote is the leader that is known. */
+    /** (c) The known leader is persisted as the vote. */
     @Test
-    void cTheVoteIsNotTheLeader() {
+    void theKnownLeaderIsNotPersistedAsTheVote() {
         TestNode follower = TestNode.of(0, Tuning.of(5));
         follower.receive(1, Peers.requestVote(2, EntryId.NONE));
         follower.receive(2, Peers.heartbeat(2, 350, 1));
@@ -39,9 +39,9 @@ final class AssignmentDefectsTest {
         assertThat(follower.durableHardState()).isEqualTo(new HardState(4, HardState.NO_VOTE, 350));
     }
 
-    /** (d) Every AppendEntries cuts the log, an empty or late one as well, and with it what was acknowledged. */
+    /** (d) Every AppendEntries truncates the log, an empty or late one as well, and with it what was acknowledged. */
     @Test
-    void dALateOrEmptyAppendEntryCutsNothing() {
+    void aLateOrEmptyAppendEntryTruncatesNothing() {
         TestNode follower = TestNode.of(0, Tuning.of(3));
         Entry[] entries = {Lines.noOp(0), Lines.set("a", "1", 0), Lines.set("b", "2", 0)};
         Message.AppendEntry early = Peers.append(0, EntryId.NONE, 0, entries[0]);
@@ -60,9 +60,9 @@ final class AssignmentDefectsTest {
         assertThat(follower.truncations).isEmpty();
     }
 
-    /** (e) A candidate stands on though another node leads its term. */
+    /** (e) A candidate keeps campaigning though another node leads its term. */
     @Test
-    void eACandidateFollowsTheLeaderOfItsTerm() {
+    void aCandidateFollowsTheLeaderOfItsTerm() {
         TestNode candidate = Peers.stand(TestNode.of(0, Tuning.of(3)), 1);
         candidate.receive(2, Peers.append(0, EntryId.NONE, 0, Lines.noOp(0)));
         assertThat(candidate.raft().role()).isEqualTo(Role.FOLLOWER);
@@ -73,7 +73,7 @@ final class AssignmentDefectsTest {
 
     /** (f) A majority that answers heartbeats commits all that the leader has, whoever holds it and of whatever term. */
     @Test
-    void fHeartbeatSuccessesCommitNothing() {
+    void heartbeatSuccessesCommitNothing() {
         TestNode leader = TestNode.of(0, Tuning.of(3)).with(new HardState(1, -1, 0), 0, Lines.set("a", "1", 1));
         Peers.elect(leader, 1);
         for (int peer = 1; peer <= 2; peer++) {
@@ -83,9 +83,9 @@ final class AssignmentDefectsTest {
         assertThat(leader.raft().commitIndex()).isZero();
     }
 
-    /** (g) The lease begins anew when answers arrive. */
+    /** (g) The lease restarts when replies arrive. */
     @Test
-    void gAnAnswerThatTookLongLeavesLittleOfTheLease() {
+    void aSlowReplyLeavesLittleOfTheLease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Message.AppendEntry first = Peers.lastAppend(leader, 1);
         leader.advanceMillis(340);
@@ -95,9 +95,9 @@ final class AssignmentDefectsTest {
         assertThat(leader.isLeased()).isFalse();
     }
 
-    /** (h) A follower notes what the leader had left of its lease, old by then and in whole seconds. */
+    /** (h) A follower copies the leader's remaining lease, which is stale and in whole seconds. */
     @Test
-    void hAFollowerCountsTheWholeLeaseFromItsOwnReceiptInMilliseconds() {
+    void aFollowerCountsTheWholeLeaseFromItsReceipt() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.hold(0, 1);
@@ -114,7 +114,7 @@ final class AssignmentDefectsTest {
 
     /** (i) A write that fails takes an entry out of the log. */
     @Test
-    void iAWriteThatFailedStaysInTheLog() {
+    void aWriteThatFailedStaysInTheLog() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         long ticket = leader.propose("a", "1");
         leader.advanceMillis(351);
@@ -125,7 +125,7 @@ final class AssignmentDefectsTest {
 
     /** (j) A leader that has seen a later term goes on answering reads. */
     @Test
-    void jALeaderThatSawALaterTermServesNothing() {
+    void aLeaderThatSawALaterTermServesNothing() {
         List<Message> later = List.of(
                 Peers.requestVote(1, EntryId.NONE),
                 Peers.vote(1, false),
@@ -144,7 +144,7 @@ final class AssignmentDefectsTest {
 
     /** (l) Voting with an empty log fails. */
     @Test
-    void lAnEmptyLogVotesAndStands() {
+    void aNodeWithAnEmptyLogVotesAndCampaigns() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.receive(1, Peers.requestVote(0, EntryId.NONE));
         assertThat(node.takeSent(Message.RequestVoteReply.class)).allMatch(Message.RequestVoteReply::granted);
@@ -153,9 +153,9 @@ final class AssignmentDefectsTest {
                 .allMatch(request -> request.last().equals(EntryId.NONE));
     }
 
-    /** (m) Nobody forces. Here nothing is acknowledged, or counted, before the journal says that it was forced. */
+    /** (m) There is no fsync. */
     @Test
-    void mNothingCountsBeforeItIsForced() {
+    void nothingCountsBeforeItIsSynced() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.nodes().forEach(node -> node.diskIsFast = false);
@@ -169,9 +169,9 @@ final class AssignmentDefectsTest {
         assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.lines()).containsExactly("NO-OP 0"));
     }
 
-    /** (n) The wait follows from some of the votes. It must not be the last one's, nor the first one's, nor leave out the own. */
+    /** (n) The wait for old leases is computed from only some of the votes. */
     @Test
-    void nTheWaitIsTheMaximumWhateverTheOrder() {
+    void theLongestOldLeaseIsAwaitedInAnyOrderOfVotes() {
         long[][] told = {{300, 10, 0}, {10, 300, 0}, {10, 20, 300}};
         for (long[] remaining : told) {
             TestNode leader = TestNode.of(0, Tuning.of(5).leaseMillis(2_000));

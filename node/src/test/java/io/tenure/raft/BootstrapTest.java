@@ -14,7 +14,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void anEmptyNodeStandsOnlyOnceAllOthersHaveShownEmptyLogs() {
+    void anEmptyNodeCampaignsOnlyOnceAllOthersHaveShownEmptyLogs() {
         node.wake();
         node.receive(1, Peers.preVote(0, true));
         assertThat(standsForElection()).as("a majority of three").isFalse();
@@ -25,9 +25,9 @@ final class BootstrapTest {
         assertThat(node.raft().awaitedMembers()).isEmpty();
     }
 
-    /** Whoever holds entries would not vote for an empty log: it has to lead itself. */
+    /** A node with entries does not vote for an empty log, so it must become the leader. */
     @Test
-    void aMemberWithEntriesKeepsEmptyOnesFromStanding() {
+    void aMemberWithEntriesKeepsEmptyOnesFromCampaigning() {
         node.wake();
         node.receive(1, Peers.preVote(0, true));
         node.receive(2, Peers.preVote(0, false));
@@ -39,7 +39,7 @@ final class BootstrapTest {
 
     /** It need not be at the same time: an empty member that goes away again was empty. */
     @Test
-    void eachMemberIsHeardOnce() {
+    void eachMemberMustShowAnEmptyLogOnlyOnce() {
         node.wake();
         node.receive(2, Peers.preVote(0, true));
         node.wake();
@@ -47,9 +47,9 @@ final class BootstrapTest {
         assertThat(standsForElection()).isTrue();
     }
 
-    /** One that rejoins gives no votes, but asks for some: that it holds nothing which others lack. */
+    /** A rejoining node grants no votes, so this is how it shows that it is empty. */
     @Test
-    void whoAsksForVotesWithAnEmptyLogHoldsNothing() {
+    void aVoteRequestWithAnEmptyLogShowsThatItsSenderIsEmpty() {
         node.receive(2, Peers.requestPreVote(0, EntryId.NONE));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
@@ -57,7 +57,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void theOperatorCanVouchForAMemberThatNeverWas() {
+    void theOperatorCanDeclareAMemberEmpty() {
         node.turn(new Input.KnownEmpty(2));
         node.wake();
         node.receive(1, Peers.preVote(0, true));
@@ -81,7 +81,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void aLoneNodeLeadsAtOnce() {
+    void aSingleNodeLeadsAtOnce() {
         TestNode alone = TestNode.of(0, Tuning.of(1));
         alone.peersAreKnownEmpty = false;
         alone.boot(alone.now);

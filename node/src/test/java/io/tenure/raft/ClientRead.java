@@ -24,7 +24,7 @@ final class ClientRead {
         steps.start(key);
     }
 
-    /** What a client is told that reads {@code key} now, in one go. */
+    /** Runs a whole read of {@code key}, and returns its result. */
     static String at(TestNode node, String key) {
         return begin(node, key).finish();
     }

@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Several cores in memory, joined by a network that the test cuts, holds, doubles and empties, under one clock of the world
- * that each node sees at its own rate. Messages take no time unless held; writes are forced at once unless a node's {@code
- * diskIsFast} is false. Nothing moves but by a verb.
+ * Several cores in memory, joined by a network that the test cuts, holds, doubles and empties, under one clock of the world that each node
+ * sees at its own rate. Messages take no time unless held; writes are synced at once unless a node's {@code diskIsFast} is false. Nothing
+ * happens between the test's calls.
  */
 final class Cluster {
-    /** A message under way. */
+    /** A message in flight. */
     record Packet(int from, int to, Message message) {}
 
     private record Link(int from, int to) {}
@@ -71,7 +71,6 @@ final class Cluster {
         return nodes.values().stream().filter(node -> node.id != id).toList();
     }
 
-    // Time.
 
     private long clock(int id) {
         return offsets.get(id) + (long) (worldNanos * rates.get(id));
@@ -137,7 +136,6 @@ final class Cluster {
         }
     }
 
-    // Messages.
 
     /** Delivers everything that may be delivered, until nobody has anything more to say. */
     void settle() {
@@ -179,19 +177,19 @@ final class Cluster {
         collect();
     }
 
-    /** What is under way from one node to another, and held. */
+    /** Returns the undelivered messages from one node to another. */
     List<Packet> underWay(int from, int to) {
         collect();
         return wire.stream().filter(each -> each.from == from && each.to == to).toList();
     }
 
-    /** All that is under way, and held. */
+    /** Returns all undelivered messages. */
     List<Packet> underWay() {
         collect();
         return List.copyOf(wire);
     }
 
-    /** Loses what is under way and fits. */
+    /** Drops the undelivered messages that match. */
     void drop(Predicate<Packet> lost) {
         collect();
         wire.removeIf(lost);
@@ -206,7 +204,7 @@ final class Cluster {
         held.remove(new Link(from, to));
     }
 
-    /** Messages that fit wait from now on, until {@link #healAll}. */
+    /** Messages that match wait from now on, until {@link #healAll}. */
     void holdIf(Predicate<Packet> fits) {
         heldIf = fits;
     }
@@ -241,7 +239,6 @@ final class Cluster {
         readClocks();
     }
 
-    // Processes.
 
     void crash(int id) {
         node(id).crash();
@@ -252,9 +249,8 @@ final class Cluster {
         node(id).boot(clock(id));
     }
 
-    // Leaders.
 
-    /** Whose election timeout is the shortest from its next draw on. */
+    /** Gives this node the shortest election timeout from now on. */
     void favour(int id) {
         draws.forEach((other, draw) -> draw.position = other == id ? 0 : 1);
     }

@@ -21,7 +21,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void aCommitThatNothingFollowsIsToldAllTheSame() {
+    void aCommitIsAnnouncedWithoutFurtherEntries() {
         cluster.advanceMillis(5);
         write("x");
         long index = leader.raft().log().lastIndex();
@@ -34,7 +34,7 @@ final class CommitNoticeTest {
 
     /** The leader's applier does not ask for a turn of the core: the notice has to wait for it by itself. */
     @Test
-    void aCommitThatIsAppliedLaterIsToldThen() {
+    void aCommitIsAnnouncedOnceTheLeaderHasAppliedIt() {
         cluster.advanceMillis(5);
         leader.turn(new Input.Applied(leader.raft().commitIndex()));
         write("x");
@@ -50,7 +50,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void onceToldItIsNotToldAgain() {
+    void aCommitIsAnnouncedOnlyOnce() {
         cluster.advanceMillis(5);
         write("x");
         cluster.hold(0, 1);
@@ -59,7 +59,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void entriesThatFollowCarryIt() {
+    void laterEntriesCarryTheCommitIndexInstead() {
         cluster.advanceMillis(5);
         cluster.hold(0, 1);
         for (int i = 0; i < 20; i++) {
@@ -70,7 +70,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void whoHasNoLinkIsNotTold() {
+    void aDisconnectedFollowerGetsNoNotice() {
         cluster.advanceMillis(5);
         leader.turn(new Input.LinkLost(1));
         cluster.hold(0, 1);
@@ -80,7 +80,7 @@ final class CommitNoticeTest {
     }
 
     @Test
-    void theNextLeaderHoldsNothingInLimboThatWasCommittedForLong() {
+    void anAnnouncedCommitIsNotInLimboAtTheNextLeader() {
         cluster.advanceMillis(5);
         write("x");
         cluster.advanceMillis(3);

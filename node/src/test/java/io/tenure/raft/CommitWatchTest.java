@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A leader that is heard, but can commit nothing, does not stay (docs/internals/lease.md, 9). */
+/** A leader that keeps its lease but cannot commit steps down (docs/internals/lease.md, 9). */
 final class CommitWatchTest {
     private static final long PATIENCE_MILLIS = CommitWatch.TIMEOUTS * 700;
 
@@ -16,7 +16,7 @@ final class CommitWatchTest {
 
     /** A full queue, or a path that loses large packets, drops what has entries; heartbeats pass. */
     @Test
-    void whoseEntriesNeverArriveLeavesItToOthers() {
+    void aLeaderWhoseEntriesNeverArriveStepsDown() {
         long ticket = leader.propose("x", "1");
         long since = leader.now;
         while (leader.isLeader() && leader.now - since < Tuning.nanos(60_000)) {
@@ -36,9 +36,9 @@ final class CommitWatchTest {
         assertThat(leader.sentOf(Message.RequestVote.class)).isNotEmpty();
     }
 
-    /** There is always something that waits; what counts is that a majority gets on. */
+    /** Some entry is always uncommitted, but the majority makes progress. */
     @Test
-    void whoIsBusyStays() {
+    void aBusyLeaderDoesNotStepDown() {
         leader.propose("x", "0");
         for (int i = 1; i < 200; i++) {
             leader.propose("x", Integer.toString(i));
@@ -51,7 +51,7 @@ final class CommitWatchTest {
     }
 
     @Test
-    void whoHasNothingToCommitStays() {
+    void anIdleLeaderDoesNotStepDown() {
         for (int i = 0; i < 200; i++) {
             hears(1);
             leader.advanceMillis(50);
@@ -59,9 +59,9 @@ final class CommitWatchTest {
         assertThat(leader.isLeader()).isTrue();
     }
 
-    /** A lone member's lease never fails, however long the process stood still. */
+    /** A single node's lease never fails, however long the process was paused. */
     @Test
-    void whoIsAloneAndStoodStillStays() {
+    void aSingleNodeDoesNotStepDownAfterAPause() {
         TestNode alone = TestNode.of(0, Tuning.of(1));
         alone.wake();
         assertThat(alone.isLeader()).isTrue();
@@ -70,9 +70,9 @@ final class CommitWatchTest {
         assertThat(alone.isLeader()).isTrue();
     }
 
-    /** A member that loads a snapshot, or has much to apply, acknowledges nothing for long, and gets on all the same. */
+    /** A member that loads a snapshot, or has much to apply, acknowledges nothing for long, and still makes progress. */
     @Test
-    void whoseFollowersAreLoadingStays() {
+    void aLeaderDoesNotStepDownWhileFollowersLoadSnapshots() {
         leader.propose("x", "1");
         for (int i = 0; i < 200; i++) {
             Message.AppendEntry last = Peers.lastAppend(leader, 1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Disks that are slow, stand still, or lose what was never forced: nothing acknowledged is lost, and somebody leads. */
+/** Disks that are slow, stall, or lose unsynced writes: nothing acknowledged is lost, and somebody leads. */
 final class DiskScenarioTest {
     private static final long DISK_DEADLINE_MILLIS = 300;
     private static final long ELECTION_MAX_MILLIS = 700;
@@ -12,12 +12,9 @@ final class DiskScenarioTest {
 
     private final Cluster cluster = Cluster.of(3);
 
-    /**
-     * Entries reach followers whose disks stand still, and heartbeats go on being answered behind them. No answer acknowledges
-     * the entries: then all lose power, and nobody has been told anything that is gone.
-     */
+    /** Followers with stalled disks receive an entry and keep replying to heartbeats. Then all nodes lose power. */
     @Test
-    void heartbeatsBehindAnUnforcedEntryDoNotAcknowledgeIt() {
+    void heartbeatRepliesDoNotAcknowledgeAnUnsyncedEntry() {
         TestNode leader = cluster.elect(0);
         cluster.node(1).diskIsFast = false;
         cluster.node(2).diskIsFast = false;
@@ -36,13 +33,9 @@ final class DiskScenarioTest {
         assertThat(cluster.leader().lines()).as("it may be gone").noneMatch(line -> line.startsWith("SET"));
     }
 
-    /**
-     * The leader sends its entry while its own force is under way, one follower has it, and then that force fails, which ends
-     * the node. What it had not forced never counted; and when it leads again, without that entry, the index gets another term,
-     * so that no two entries have the same name.
-     */
+    /** One follower has the entry when the leader's fsync fails. When that node leads again, the index gets a different term. */
     @Test
-    void aLeaderWhoseOwnForceFailsNeitherCountsItselfNorNamesTwoEntriesAlike() {
+    void aLeaderWhoseFsyncFailsNeitherCountsItselfNorReusesTheEntryId() {
         TestNode leader = cluster.elect(0);
         cluster.advanceMillis(HEARTBEAT_MILLIS);
         leader.diskIsFast = false;
@@ -75,11 +68,11 @@ final class DiskScenarioTest {
     }
 
     /**
-     * The disk of the leader stands still for ten election timeouts while its network works. It gives up after the deadline,
-     * another one leads within an election timeout, and whatever was acknowledged is there.
+     * The disk of the leader stalls for ten election timeouts while its network works. It gives up after the deadline, another one leads
+     * within an election timeout, and whatever was acknowledged is there.
      */
     @Test
-    void aLeaderWithABusyDiskThatStandsStillIsReplaced() {
+    void aBusyLeaderWhoseDiskStallsIsReplaced() {
         TestNode old = cluster.elect(0);
         long before = old.propose("x", "1");
         cluster.settle();
@@ -105,9 +98,9 @@ final class DiskScenarioTest {
         assertThat(old.durableLines()).as("it follows").isEqualTo(next.durableLines());
     }
 
-    /** The same with nothing to write; the leader finds out by proving its disk. */
+    /** With nothing to write, the leader detects the stall by its periodic disk check. */
     @Test
-    void anIdleLeaderWhoseDiskStandsStillIsReplaced() {
+    void anIdleLeaderWhoseDiskStallsIsReplaced() {
         TestNode old = cluster.elect(0);
         cluster.advanceMillis(HEARTBEAT_MILLIS);
         old.diskIsFast = false;

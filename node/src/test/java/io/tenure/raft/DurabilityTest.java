@@ -45,7 +45,7 @@ final class DurabilityTest {
     }
 
     @Test
-    void aTruncationTakesDurabilityBack() {
+    void aTruncationLowersTheDurableIndex() {
         append(5, 1);
         durability.persisted(durability.take().seq(), output);
         assertThat(durability.durableIndex()).isEqualTo(5);
@@ -55,7 +55,7 @@ final class DurabilityTest {
 
     /** The disk may end a write of the old log when the snapshot that replaces that log is already on its way there. */
     @Test
-    void aWriteOfTheOldLogSaysNothingOfWhatFollowsASnapshot() {
+    void aWriteOfTheOldLogMakesNoEntryAfterASnapshotDurable() {
         append(9, 1);
         Persist old = durability.take();
         durability.install(0, new EntryId(5, 2), 2);
@@ -71,7 +71,7 @@ final class DurabilityTest {
     }
 
     @Test
-    void whatWasNeverTakenIsCutWithoutTheJournal() {
+    void unwrittenEntriesAreTruncatedOnlyInMemory() {
         append(2, 1);
         durability.persisted(durability.take().seq(), output);
         append(3, 1);
@@ -113,7 +113,7 @@ final class DurabilityTest {
     }
 
     @Test
-    void theOldestWriteTellsHowLongTheDiskTakes() {
+    void diskLatencyCountsFromTheOldestWrite() {
         assertThat(durability.oldestSinceNanos(7)).isEqualTo(7);
         durability.append(10, Lines.noOp(1));
         durability.append(20, Lines.noOp(1));

@@ -41,7 +41,7 @@ final class ElectionScenarioTest {
      * earlier term; the others meet it in a later one, within two election timeouts.
      */
     @Test
-    void aNodeThatIsTermsAheadIsTakenBack() {
+    void aNodeWithAHigherTermAndAnOlderLogCatchesUp() {
         Cluster cluster = Cluster.of(3);
         TestNode leader = cluster.elect(0);
         cluster.crash(2);
@@ -60,8 +60,8 @@ final class ElectionScenarioTest {
     }
 
     /**
-     * A majority has voted for a candidate, but the answers are late and come twice, when it stands again in a later term. They
-     * elect nobody there.
+     * A majority has voted for a candidate, but the answers are late and come twice, when it campaigns again in a later term. They elect
+     * nobody there.
      */
     @Test
     void votesOfAnEarlierTermElectNobody() {
@@ -93,12 +93,12 @@ final class ElectionScenarioTest {
     }
 
     /**
-     * Five nodes start at the same instant with the same timers, and each message takes a millisecond, so that all stand at once;
-     * with two messages in five lost, and with none. Somebody leads, and writes are acknowledged, all the same; and once nothing is
-     * lost, without delay.
+     * Five nodes start at the same instant with the same timers, and each message takes a millisecond, so that all campaign at once; with
+     * two messages in five lost, and with none. Somebody leads, and writes are acknowledged, all the same; and once nothing is lost,
+     * without delay.
      */
     @Test
-    void fiveNodesThatStandAtOnceAgreeThoughTwoInFiveMessagesAreLost() {
+    void fiveSimultaneousCandidatesElectALeaderDespiteMessageLoss() {
         for (int seed = 0; seed < 30; seed++) {
             RandomGenerator random = new SplittableRandom(seed);
             int lostInFive = seed % 2 == 0 ? 2 : 0;

@@ -31,7 +31,7 @@ final class ElectionTest {
 
     /** Asking for pre-votes changes nothing (thesis, 9.6), so it does not take away the vote of this term either. */
     @Test
-    void whoAsksForPreVotesStillVotes() {
+    void aPreVoteCandidateStillVotesForOthers() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.receive(1, Peers.append(4, EntryId.NONE, 0));
         node.wake();
@@ -48,16 +48,16 @@ final class ElectionTest {
                 .containsExactly(false);
     }
 
-    /** The next one may not do better: a release would have it stand at once, again and again. */
+    /** The next leader may do no better, and releases would then cause one election after another. */
     @Test
-    void whoLedInVainHurriesNobody() {
+    void aLeaderThatCommittedNothingSendsNoRelease() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         leader.advanceMillis(400);
         assertThat(leader.isLeader()).isFalse();
         assertThat(leader.sentOf(Message.LeaseRelease.class)).isEmpty();
     }
 
-    /** An old lease runs out by the clock; nobody is told to look any sooner. */
+    /** With {@code strictLease}, a lease always runs until it expires. */
     @Test
     void aStrictLeaderReleasesNoLeaseThatItCouldNotRenew() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1);
@@ -138,9 +138,8 @@ final class ElectionTest {
                 .returns(1L, Message.AppendEntryReply::receivedIndex);
     }
 
-    /** An answer to an earlier leadership of the same node counts for nothing in the next. */
     @Test
-    void answersToAnEarlierLeadershipCountForNothing() {
+    void repliesFromAnEarlierTermAreIgnored() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         leader.propose("a", "1");
         leader.receive(2, Peers.requestVote(1, EntryId.NONE));
@@ -157,7 +156,7 @@ final class ElectionTest {
 
     /** The own vote counts once its own write is durable, not when an earlier one is. */
     @Test
-    void theOwnVoteCountsOnceItIsDurableItself() {
+    void aCandidatesOwnVoteCountsOnlyOnceItIsDurable() {
         Tuning tuning = Tuning.of(1);
         tuning.diskDeadlineMillis = 1_000;
         TestNode node = TestNode.of(0, tuning).with(new HardState(1, -1, 0), 0, Lines.noOp(2));

@@ -6,7 +6,6 @@ import java.util.List;
 public final class FreshnessOf {
     private FreshnessOf() {}
 
-    /** Confirmed once. */
     public static Freshness confirmed(long sinceNanos, long index) {
         return new Freshness(List.of(new Freshness.Confirmed(sinceNanos, index)));
     }

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Full disks: who refuses writes, who leads, what a full follower takes, and how all goes on by itself. */
+/** Writes, elections and replication with full disks, and the recovery once space is freed. */
 final class FullDisksTest {
     private final Cluster cluster = Cluster.of(3);
 
-    /** The node answers clients, and has the lease that readers use. */
     private static void assertReads(TestNode leader) {
         assertThat(leader.isLeased()).isTrue();
     }
@@ -47,7 +46,7 @@ final class FullDisksTest {
 
     /** The others take over, and the full node, whose timeouts are the shortest, lets them. */
     @Test
-    void aFullLeaderLeavesLeadingToNodesWithRoom() {
+    void aFullLeaderYieldsToNodesWithFreeSpace() {
         TestNode full = leaderWithWrite();
         tell(full, true);
         for (int changes = 0; changes < 3; changes++) {
@@ -85,9 +84,9 @@ final class FullDisksTest {
         cluster.advanceUntil(all -> !leader.isLeader(), FullDisks.SEEN_WITHIN_NANOS / 1_000_000 + 250);
     }
 
-    /** Room may come to all at once, though they see it one after the other. */
+    /** All nodes may get free space at once, but notice it at different times. */
     @Test
-    void aFullLeaderThatHasRoomSoonAfterTheOthersStays() {
+    void aFullLeaderStaysIfItRegainsSpaceSoonAfterTheOthers() {
         TestNode leader = leaderWithWrite();
         cluster.others(0).forEach(node -> tell(node, true));
         cluster.advanceMillis(100);
@@ -101,9 +100,9 @@ final class FullDisksTest {
         assertWrites(leader);
     }
 
-    /** All nodes may be on one disk: what a follower told before it can have looked is no reason to leave. */
+    /** All nodes may share one disk, so a follower's earlier report of free space is no reason to step down. */
     @Test
-    void aFullLeaderWaitsForTheOthersToLook() {
+    void aFullLeaderWaitsForTheOthersToCheckTheirDisks() {
         TestNode leader = leaderWithWrite();
         tell(leader, true);
         cluster.advanceMillis(150);
@@ -128,14 +127,14 @@ final class FullDisksTest {
         assertWrites(cluster.leader());
     }
 
-    /** A write that waits for room is not a stalled disk: the lease goes on, and so does the leader. */
+    /** A write that waits for free space does not count as a stalled disk. */
     @Test
-    void aWriteThatWaitsForRoomEndsNoLeadership() {
+    void aWriteThatWaitsForDiskSpaceDoesNotEndLeadership() {
         TestNode leader = leaderWithWrite();
         tell(cluster.node(1), true);
         tell(cluster.node(2), true);
         leader.diskIsFast = false;
-        cluster.advanceUntil(all -> leader.takeWrite(), 1_000); // the proof of the idle disk
+        cluster.advanceUntil(all -> leader.takeWrite(), 1_000); // the idle leader's disk check
         tell(leader, true);
         for (TestNode node : cluster.others(0)) {
             node.diskIsFast = false;
@@ -159,7 +158,7 @@ final class FullDisksTest {
         assertWrites(leader);
     }
 
-    /** A disk that does not even tell any more that it is full is stalled. */
+    /** A disk that stops reporting that it is full counts as stalled. */
     @Test
     void aFullDiskThatStallsEndsLeadership() {
         TestNode leader = leaderWithWrite();
@@ -173,7 +172,7 @@ final class FullDisksTest {
     }
 
     @Test
-    void aFullDiskOnWhichAWriteWaitsDoesNotStand() {
+    void aFullNodeWithAPendingWriteDoesNotCampaign() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.diskIsFast = false;
         tell(node, true);
@@ -241,9 +240,8 @@ final class FullDisksTest {
         assertWrites(next);
     }
 
-    /** What is held and NO-OPs are taken, in order; the first new write ends it. */
     @Test
-    void aFullFollowerTakesWhatItHasAndNoOps() {
+    void aFullFollowerAcceptsOnlyKnownEntriesAndNoOps() {
         Entry a = Lines.set("a", "1", 0);
         TestNode node = TestNode.of(1, Tuning.of(3)).with(new HardState(0, -1, 0), 0, Lines.noOp(0), a);
         tell(node, true);
@@ -257,7 +255,7 @@ final class FullDisksTest {
         assertThat(node.lines()).isEqualTo(List.of("NO-OP 0", "SET a 1 0", "NO-OP 1"));
     }
 
-    /** A piece of a snapshot is not stored; it comes again once there is room. */
+    /** The chunk is sent again once the disk has free space. */
     @Test
     void aFullFollowerStoresNoSnapshot() {
         TestNode node = TestNode.of(1, Tuning.of(3));

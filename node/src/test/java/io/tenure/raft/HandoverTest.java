@@ -22,30 +22,30 @@ final class HandoverTest {
     }
 
     @Test
-    void whoLeadsAlreadyIsDone() {
+    void aTransferToTheLeaderItselfSucceedsAtOnce() {
         assertThat(transferTo(leader, 0)).isEqualTo("READY");
         assertThat(leader.raft().holdsRequests()).isFalse();
     }
 
     @Test
-    void whoDoesNotLeadRefuses() {
+    void aFollowerRefusesATransfer() {
         assertThat(transferTo(cluster.node(1), 2)).isEqualTo("NOT_LEADER");
     }
 
     @Test
-    void aStrangerIsRefused() {
+    void aTransferToANonMemberIsRefused() {
         assertThat(transferTo(leader, 7)).isEqualTo("TARGET_UNKNOWN");
     }
 
     @Test
-    void whoHasNotAnsweredOfLateIsRefused() {
+    void aTransferToAnUnresponsiveNodeIsRefused() {
         cluster.isolate(2);
         cluster.advanceMillis(500);
         assertThat(transferTo(leader, 2)).isEqualTo("TARGET_SILENT");
     }
 
     @Test
-    void ifNobodyCanTakeOverTheReasonIsOfWhoAnswers() {
+    void withoutAFitTargetTheRefusalDescribesAResponsiveOne() {
         cluster.isolate(2);
         cluster.node(1).turn(new Input.DiskSpace(true, 0));
         cluster.advanceMillis(500);
@@ -53,7 +53,7 @@ final class HandoverTest {
     }
 
     @Test
-    void whoLacksTooMuchIsRefused() {
+    void aTransferToANodeFarBehindIsRefused() {
         Cluster small = new Cluster(Tuning.of(3).logWindowBytesMax(64).inflightBytesMax(64));
         TestNode node = small.elect(0);
         // Answers, but what it is sent does not arrive.
@@ -72,7 +72,7 @@ final class HandoverTest {
     }
 
     @Test
-    void whoCouldNotServeIsRefused() {
+    void aTransferToALaggingOrFullNodeIsRefused() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Peers.ackLast(leader, 1);
         Message.AppendEntryReply ack = Peers.ack(Peers.lastAppend(leader, 2));
@@ -102,7 +102,7 @@ final class HandoverTest {
     }
 
     @Test
-    void oneAtATime() {
+    void aSecondConcurrentTransferIsRefused() {
         cluster.hold(0, 1);
         assertThat(transferTo(leader, 1)).isEqualTo("WAITING");
         leader.turn(new Input.Transfer(TICKET + 1, 2, Long.MAX_VALUE));
@@ -111,7 +111,7 @@ final class HandoverTest {
     }
 
     @Test
-    void theTargetIsBroughtUpToDateBeforeItStandsAndNothingIsAppendedMeanwhile() {
+    void theTargetCatchesUpFirstAndWritesAreRefusedMeanwhile() {
         cluster.hold(0, 1);
         leader.propose("x", "1");
         cluster.settle();
@@ -130,7 +130,7 @@ final class HandoverTest {
     }
 
     @Test
-    void noPromiseIsAskedForOnceTheWordIsOut() {
+    void noPromiseIsRequestedAfterTimeoutNow() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         transferTo(leader, 1);
         cluster.settle();
@@ -159,7 +159,7 @@ final class HandoverTest {
         assertThat(leader.usableLease().epoch()).isEqualTo(1);
     }
 
-    /** A response without a promise keeps the leader in office, but does not show that the follower's disk works. */
+    /** A response without a promise keeps the leader from stepping down, but does not show that the follower's disk works. */
     @Test
     void afterAnAbortedTransferASuccessorMustPromiseAgain() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
@@ -172,7 +172,7 @@ final class HandoverTest {
         assertThat(leader.fate(TICKET + 1)).isEqualTo("TARGET_SILENT");
     }
 
-    /** Answers without promises keep a leader that hands over in office, and nothing else does. */
+    /** During a transfer, only replies without promises keep the leader from stepping down. */
     @Test
     void aLeaderThatNobodyAnswersStepsDownInATransferToo() {
         Cluster short350 = Cluster.of(3);
@@ -194,7 +194,7 @@ final class HandoverTest {
     }
 
     @Test
-    void aLeaderThatStopsHandsOver() {
+    void aStoppingLeaderTransfersLeadership() {
         leader.turn(new Input.Stop(Long.MAX_VALUE));
         assertThat(leader.raft().hasResigned()).isFalse();
         cluster.settle();
@@ -202,9 +202,9 @@ final class HandoverTest {
         assertThat(cluster.leader()).isNotSameAs(leader);
     }
 
-    /** With a successor that does not take over, the lease is over before the word of it leaves. */
+    /** The lease must end before its release is sent. */
     @Test
-    void aLeaderThatStopsGivesUpInTheEnd() {
+    void aStoppingLeaderResignsWhenTheTransferTimesOut() {
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
         leader.turn(new Input.Stop(Tuning.nanos(100)));
         cluster.advanceMillis(99);
@@ -231,7 +231,7 @@ final class HandoverTest {
     }
 
     @Test
-    void whoStopsStandsNoMore() {
+    void aStoppingNodeDoesNotCampaign() {
         TestNode follower = cluster.node(1);
         follower.turn(new Input.Stop(Long.MAX_VALUE));
         assertThat(follower.raft().hasResigned()).isTrue();
@@ -241,9 +241,8 @@ final class HandoverTest {
         assertThat(follower.raft().currentTerm()).isZero();
     }
 
-    /** A word of a term that is over has nobody stand, and is true all the same. */
     @Test
-    void aLateWordOfAnEarlierTermHasNobodyStand() {
+    void aTimeoutNowOfAnEarlierTermStartsNoElection() {
         cluster.isolate(0);
         TestNode next = cluster.elect(1);
         TestNode follower = cluster.node(2);
@@ -253,9 +252,8 @@ final class HandoverTest {
         assertThat(next.isLeader()).isTrue();
     }
 
-    /** Boot release: nobody waits for the leases of a life that is over. */
     @Test
-    void aNodeThatIsBackReleasesWhatItsEarlierLifeHeld() {
+    void aRestartedNodeReleasesItsEarlierLeases() {
         cluster.advanceMillis(100);
         cluster.crash(0);
         TestNode next = cluster.elect(1);
@@ -291,9 +289,9 @@ final class HandoverTest {
         assertThat(fresh.sentOf(Message.LeaseRelease.class)).isEmpty();
     }
 
-    /** It can't tell in which terms it led. */
+    /** It does not know in which terms it led. */
     @Test
-    void aNodeThatHasForgottenReleasesNothing() {
+    void aRejoiningNodeReleasesNothing() {
         TestNode lost = TestNode.of(1, Tuning.of(3)).with(HardState.forgotten(LEASE_MILLIS), 0);
         lost.turn(new Input.LinkUp(0));
         assertThat(lost.sentOf(Message.LeaseRelease.class)).isEmpty();
@@ -318,7 +316,10 @@ final class HandoverTest {
         assertThat(releases.cover(1, 0, 0)).isFalse();
     }
 
-    /** Node 0 stood alone in term 12, restarted, and said so; then it lost its folder, rejoined, and was elected in term 12. */
+    /**
+     * Node 0 campaigned alone in term 12, restarted, and sent a release; then it lost its data directory, rejoined, and was elected in term
+     * 12.
+     */
     @Test
     void aReleaseOfATermThatNobodyReachedDoesNotCoverALaterLeadershipInIt() {
         TestNode node = TestNode.of(1, Tuning.of(3)).with(new HardState(11, HardState.NO_VOTE, 0), 0);

@@ -19,7 +19,7 @@ final class HintTest {
     }
 
     @Test
-    void whoSeesItsLeaderGoStandsWithin30Millis() {
+    void aFollowerCampaignsWithin30MillisOfItsLeadersDeath() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         hint(1, 2);
@@ -33,7 +33,7 @@ final class HintTest {
 
     /** A hint is no proof: the commit waits for the lease. */
     @Test
-    void theLeaseOfWhoSeemsToBeGoneIsWaitedFor() {
+    void theLeaseOfALeaderThatSeemsDeadIsStillAwaited() {
         cluster.advanceMillis(10);
         cluster.isolate(0);
         hint(1, 2);
@@ -46,9 +46,9 @@ final class HintTest {
         assertThat(next.fate(write)).isEqualTo("WAITING");
     }
 
-    /** A pause of a majority ends a leadership; that is no reason for another one of an election timeout. */
+    /** After a paused majority has ended a leadership, the next election need not wait for a timeout. */
     @Test
-    void aLeaderThatCouldNotRenewItsLeaseSaysSo() {
+    void aLeaderThatCannotRenewItsLeaseReleasesIt() {
         cluster.advanceMillis(10);
         cluster.pause(1);
         cluster.pause(2);
@@ -65,7 +65,7 @@ final class HintTest {
     }
 
     @Test
-    void itAsksAgainSoonForOthersMaySeeItLater() {
+    void aPreVoteIsRetriedSoonForNodesThatNoticeLater() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         hint(1);
@@ -76,7 +76,7 @@ final class HintTest {
         assertThat(cluster.leader()).isNotNull();
     }
 
-    /** Votes have to be written, which may take longer than to ask: to stand again would make only more to be written. */
+    /** Votes need an fsync, and campaigning again would only queue more of them. */
     @Test
     void aSlowDiskIsWaitedFor() {
         cluster.advanceMillis(10);
@@ -92,7 +92,7 @@ final class HintTest {
     }
 
     @Test
-    void afterASplitVoteItStandsAgainSoon() {
+    void aSplitVoteIsRetriedSoon() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         cluster.holdIf(
@@ -114,7 +114,7 @@ final class HintTest {
 
     /** Across regions both have asked before either has heard of the other: one gives way, and there is no second election. */
     @Test
-    void thoseWhoAskEachOtherDontSplitTheVotes() {
+    void simultaneousPreVotesDoNotSplitTheVote() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         cluster.holdIf(packet -> true);
@@ -128,7 +128,7 @@ final class HintTest {
         assertThat(cluster.leader().raft().currentTerm()).isEqualTo(1);
     }
 
-    /** Nobody is elected on the word of one, and the leader is followed as before. */
+    /** One node's hint is not enough for an election. */
     @Test
     void aHintThatIsWrongDisturbsNobody() {
         cluster.advanceMillis(10);
@@ -141,7 +141,7 @@ final class HintTest {
 
     /** Alone with its hint, a node goes back to its usual pace. */
     @Test
-    void hasteEnds() {
+    void quickRetriesAreLimited() {
         cluster.advanceMillis(10);
         cluster.crash(0);
         cluster.isolate(1);
@@ -154,14 +154,13 @@ final class HintTest {
     }
 
     @Test
-    void aHintAboutAnybodyElseIsNone() {
+    void aHintAboutAFollowerIsIgnored() {
         cluster.node(1).turn(new Input.PeerGone(2));
         assertThat(cluster.node(1).raft().leader()).isZero();
         dead.turn(new Input.PeerGone(1));
         assertThat(dead.isLeader()).isTrue();
     }
 
-    /** A leader that says itself that it leads no more is followed by nobody. */
     @Test
     void aLeaderThatResignsIsReplacedAtOnce() {
         dead.turn(new Input.LinkLost(1), new Input.LinkLost(2), new Input.Stop(Long.MAX_VALUE));

@@ -16,7 +16,7 @@ final class LateMessageScenarioTest {
      * get shorter, and no answer takes back what the leader counts on.
      */
     @Test
-    void anOlderAppendEntryComesAfterALaterOneWasAcknowledged() {
+    void aDelayedAppendEntryDoesNotUndoALaterOne() {
         TestNode leader = cluster.elect(0);
         cluster.hold(0, 1);
         cluster.advanceMillis(60);
@@ -48,7 +48,7 @@ final class LateMessageScenarioTest {
      * with entries are lost; heartbeats that name the commit index arrive. It commits nothing of its own tail.
      */
     @Test
-    void heartbeatsCommitNothingOfATailThatDiffers() {
+    void heartbeatsDoNotCommitADivergentTail() {
         TestNode old = cluster.elect(0);
         cluster.isolate(0);
         old.propose("x", "mine");
@@ -73,8 +73,8 @@ final class LateMessageScenarioTest {
     }
 
     /**
-     * Two heartbeats are under way to the only follower that is left; the second gets lost, and the answer to the first comes
-     * late. The lease counts from the sending of the first.
+     * Two heartbeats are in flight to the only follower that is left; the second gets lost, and the answer to the first comes late. The
+     * lease counts from the sending of the first.
      */
     @Test
     void theAnswerToTheFirstOfTwoHeartbeatsCountsForTheFirst() {

@@ -6,7 +6,7 @@ import io.tenure.raft.lease.OldLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Lease rules of a voter (docs/internals/lease.md, 2 and 7.1): what it promises, remembers, tells and keeps. */
+/** Lease rules of a voter (docs/internals/lease.md, 2 and 7.1): what it promises, remembers, reports and keeps. */
 final class LeasePromiseTest {
     private static final EntryId LONG_LOG = new EntryId(9, 9);
 
@@ -23,7 +23,6 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).containsExactly(new OldLease(0, 1, 0, 320), new OldLease(1, 2, 0, 80));
     }
 
-    /** What is left is told in whole milliseconds, rather too much than too little. */
     @Test
     void remainingTimeIsRoundedUp() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
@@ -38,7 +37,7 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).as("run out").isEmpty();
     }
 
-    /** A voter whose clock may be fast counts for longer, and tells what may really be left: after a restart, too. */
+    /** A voter whose clock may be fast counts for longer, and reports what may really be left: after a restart, too. */
     @Test
     void aPromiseIsStretchedByTheVotersOwnDrift() {
         TestNode fast = TestNode.of(2, Tuning.of(5).drift(0.1));
@@ -70,7 +69,7 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).containsExactly(new OldLease(0, 1, 0, 340));
     }
 
-    /** Each accepted heartbeat promises anew, from its own receipt; an earlier term of the same holder is replaced. */
+    /** Each accepted heartbeat renews the promise, from its own receipt; an earlier term of the same holder is replaced. */
     @Test
     void aPromiseIsRenewedByEveryHeartbeat() {
         voter.receive(0, Peers.heartbeat(1, 350, 1));
@@ -81,9 +80,9 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).containsExactly(new OldLease(0, 4, 0, 300));
     }
 
-    /** Old leases are told whether the vote is granted or not; no vote is refused because of a lease. */
+    /** Old leases are reported whether the vote is granted or not; no vote is refused because of a lease. */
     @Test
-    void leasesAreToldWithAndWithoutTheVoteAndRefuseNone() {
+    void grantedAndDeniedVotesBothReportOldLeases() {
         voter.receive(0, Peers.append(1, EntryId.NONE, 0, Lines.noOp(1)));
         voter.receive(0, Peers.heartbeat(1, 350, 1));
         voter.sent.clear();
@@ -94,9 +93,8 @@ final class LeasePromiseTest {
         assertThat(replies).allMatch(reply -> reply.oldLeases().equals(List.of(new OldLease(0, 1, 0, 350))));
     }
 
-    /** Logs that don't meet are no reason to promise nothing. */
     @Test
-    void aLogMismatchStillGrants() {
+    void aLogMismatchStillGrantsThePromise() {
         voter.receive(0, new Message.AppendEntry(1, new EntryId(5, 0), List.of(), 0, 350, 0, 8));
         assertThat(reply())
                 .returns(false, Message.AppendEntryReply::success)
@@ -106,9 +104,8 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).hasSize(1);
     }
 
-    /** An older term is promised nothing; neither is who asks for nothing. */
     @Test
-    void staleLeadersAndThoseWhoDoNotAskArePromisedNothing() {
+    void aPromiseNeedsACurrentLeaderThatRequestsIt() {
         voter.receive(1, Peers.append(5, EntryId.NONE, 0));
         assertThat(reply().leaseGranted()).isFalse();
         voter.receive(0, Peers.heartbeat(4, 350, 1));
@@ -117,12 +114,9 @@ final class LeasePromiseTest {
         assertThat(oldLeases()).isEmpty();
     }
 
-    /**
-     * The sender may lead this very term by the time it is told, and count its messages anew: an answer that named an
-     * old number would be one to a message of now, and so a proof of contact for a read that began later.
-     */
+    /** The sender may lead this term when the reply arrives. An old number would then match a new message, and confirm a later read. */
     @Test
-    void theAnswerToAnEarlierTermNamesNoMessage() {
+    void aReplyToAnEarlierTermEchoesNoSequenceNumber() {
         voter.receive(1, Peers.append(5, EntryId.NONE, 0));
         voter.sent.clear();
         voter.receive(0, Peers.heartbeat(4, 350, 3));
@@ -131,7 +125,7 @@ final class LeasePromiseTest {
 
     /** A longer promise than ever before waits until its length is durable; later ones of that length wait for nothing. */
     @Test
-    void theLongestPromiseIsDurableBeforeTheReplyLeaves() {
+    void theLongestPromiseIsDurableBeforeTheReplyIsSent() {
         voter.receive(0, Peers.append(1, EntryId.NONE, 0));
         voter.diskIsFast = false;
         voter.sent.clear();
@@ -205,7 +199,7 @@ final class LeasePromiseTest {
 
     /** With a stalled disk nobody stands for election, as the vote for itself could not be recorded. */
     @Test
-    void aStalledDiskDoesNotStand() {
+    void aNodeWithAStalledDiskDoesNotCampaign() {
         voter.diskIsFast = false;
         voter.receive(0, Peers.append(1, EntryId.NONE, 0, Lines.noOp(1)));
         voter.takeWrite();

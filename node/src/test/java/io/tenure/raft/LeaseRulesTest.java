@@ -17,9 +17,8 @@ final class LeaseRulesTest {
 
     // The wait for old leases.
 
-    /** The wait is the longest that any voter tells of, the candidate among them: here another one's. */
     @Test
-    void theWaitIsTheLongestThatVotersTell() {
+    void aNewLeaderWaitsForTheLongestReportedLease() {
         TestNode leader = candidateOf5();
         leader.receive(1, Peers.vote(0, true, new OldLease(3, -1, 0, 120), new OldLease(4, -1, 0, 60)));
         leader.receive(2, Peers.vote(0, true, new OldLease(3, -1, 0, 90), new OldLease(4, -1, 0, 200)));
@@ -48,9 +47,9 @@ final class LeaseRulesTest {
         assertCommitsAfter(leader, 120);
     }
 
-    /** A refusal is no vote, and its leases are not merged; only what a majority of votes tells is needed. */
+    /** The leases that the winning majority reports are sufficient. */
     @Test
-    void onlyVotesAddToTheWait() {
+    void onlyGrantedVotesAddToTheWait() {
         TestNode leader = candidateOf5();
         leader.receive(3, Peers.vote(0, false, new OldLease(4, -1, 0, 5_000)));
         leader.receive(1, Peers.vote(0, true));
@@ -95,7 +94,7 @@ final class LeaseRulesTest {
         assertThat(leader.raft().commitIndex()).isEqualTo(1);
     }
 
-    /** A pre-vote changes no term, so who answers one may lead on. */
+    /** A pre-vote changes no term, so its sender may still be the leader. */
     @Test
     void aPreVoteReplyProvesNothing() {
         TestNode leader = three();
@@ -129,7 +128,6 @@ final class LeaseRulesTest {
         assertCommitsAfter(leader, 500);
     }
 
-    /** While it waits, a leader applies, acknowledges and tells of nothing new; replication goes on. */
     @Test
     void whileItWaitsALeaderReplicatesButCommitsNothing() {
         TestNode leader = Peers.elect(three(), 1, LEASE_OF_2);
@@ -189,14 +187,13 @@ final class LeaseRulesTest {
         }
     }
 
-    /** A candidate whose clock may be fast waits for longer than it was told. */
+    /** A candidate whose clock may be fast waits for longer than the reported time. */
     @Test
     void theWaitIsStretchedByTheCandidatesOwnDrift() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).drift(0.1)), 1, LEASE_OF_2);
         assertCommitsAfter(leader, 330);
     }
 
-    /** The lease counts from the send time, not from the arrival of the answer. */
     @Test
     void theLeaseCountsFromTheSendTime() {
         TestNode leader = Peers.elect(three(), 1);
@@ -236,9 +233,8 @@ final class LeaseRulesTest {
         assertThat(lease.endNanos(now, -1)).isEqualTo(drift.trustedNanos(100));
     }
 
-    /** What counts is the majority-th newest of the acknowledged send times, this node's own being now. */
     @Test
-    void theLeaseCountsFromTheMajorityThNewestPromise() {
+    void theLeaseCountsFromTheNewestPromiseOfAMajority() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
         long firstRound = leader.now;
         Peers.ackLast(leader, 1);
@@ -270,7 +266,7 @@ final class LeaseRulesTest {
 
     /** A leader steps down when the promises of a majority are older than L; an idle lease runs out before. */
     @Test
-    void aLeaderWithoutRenewalStepsDownAfterL() {
+    void aLeaderWithoutRenewalStepsDownAfterTheLeaseLength() {
         TestNode leader = Peers.elect(three(), 1);
         Peers.ackLast(leader, 1);
         leader.advanceMillis(345);
@@ -286,9 +282,8 @@ final class LeaseRulesTest {
         assertThat(leader.sentOf(Message.AppendEntry.class)).as("no heartbeats").isEmpty();
     }
 
-    /** A new leader has L to be heard. */
     @Test
-    void aNewLeaderIsGivenLToBeHeard() {
+    void aNewLeaderHasOneLeaseLengthToReachAMajority() {
         TestNode leader = Peers.elect(three(), 1);
         leader.advanceMillis(350);
         assertThat(leader.isLeader()).isTrue();

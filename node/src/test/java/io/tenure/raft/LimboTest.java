@@ -9,13 +9,15 @@ import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What readers may use a lease for (docs/internals/lease.md, 5.2 and 8.1): limbo, floor, {@code strictLease}, and life without a lease. */
+/**
+ * What readers may use a lease for (docs/internals/lease.md, 5.2 and 8.1): limbo, read index, {@code strictLease}, and life without a
+ * lease.
+ */
 final class LimboTest {
     private static final OldLease LEASE_OF_2 = new OldLease(2, 1, 0, 300);
 
-    /** The keys of all entries after the commit index, the last old one among them, and no others. */
     @Test
-    void limboHoldsTheKeysOfUncommittedEntriesWithTheLast() {
+    void limboHasTheKeysOfAllUncommittedEntriesIncludingTheLast() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         Lease lease = leader.usableLease();
         assertThat(lease.limbo().contains(Lines.hash("committed"))).isFalse();
@@ -27,7 +29,7 @@ final class LimboTest {
 
     /** A set of more keys than the limit would cost more than it is worth: then it is all keys. */
     @Test
-    void moreEntriesThanTheLimitMeanAllKeys() {
+    void tooManyEntriesPutAllKeysInLimbo() {
         assertThat(ledWithOldEntries(Tuning.of(3).limboKeysMax(3))
                         .usableLease()
                         .limbo()
@@ -42,7 +44,7 @@ final class LimboTest {
 
     /** Parsing them would delay the first heartbeat. */
     @Test
-    void longTransactionsMeanAllKeys() {
+    void longTransactionsPutAllKeysInLimbo() {
         assertThat(isOtherKeyInLimboAfter("v")).isFalse();
         assertThat(isOtherKeyInLimboAfter("v".repeat(300 << 10))).isTrue();
     }
@@ -69,16 +71,15 @@ final class LimboTest {
 
     /** One round of heartbeats gives a new leader its own lease, by which it reads what is not in limbo, long before it may commit. */
     @Test
-    void aWaitingLeaderIsLeasedWithTheFloorOfItsElection() {
+    void aWaitingLeaderReadsAtTheCommitIndexOfItsElection() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         assertThat(leader.raft().commitIndex()).as("still waiting").isEqualTo(1);
         assertThat(leader.usableLease().readIndexFloor()).isEqualTo(1);
         assertThat(leader.usableLease().term()).isEqualTo(2);
     }
 
-    /** With the first entry of the own term committed nothing is in limbo any more, and the floor rises to it. */
     @Test
-    void theOwnCommitEndsLimboAndRaisesTheFloor() {
+    void theTermsFirstCommitEndsLimboAndRaisesTheReadIndex() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         leader.advanceMillis(300);
         assertThat(leader.raft().commitIndex()).isEqualTo(5);
@@ -101,7 +102,7 @@ final class LimboTest {
 
     /** Clients that ask a new leader before its first round is over are served by it, too, but for keys in limbo. */
     @Test
-    void readsThatCameBeforeTheLeaseGoWithIt() {
+    void theFirstLeaseServesReadsThatWereWaiting() {
         TestNode leader = electedWithOldEntries(Tuning.of(3));
         long read = leader.read("other");
         long inLimbo = leader.read("last");
@@ -118,9 +119,9 @@ final class LimboTest {
                         new Output.Ready(read, 1), new Output.Ready(byQuorum, 5), new Output.Ready(inLimbo, 5));
     }
 
-    /** A reader looks at the clock last: what was asked after the clock was read can't rest on a lease that held by then. */
+    /** A lease that was valid at the last clock reading may have ended before the read arrived. */
     @Test
-    void aReadRestsOnNoLeaseThatWasLookedAtBefore() {
+    void aReadNeedsALeaseCheckAfterItsArrival() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
         long read = leader.read("other");
         assertThat(leader.fate(read)).isEqualTo("WAITING");
@@ -132,7 +133,7 @@ final class LimboTest {
         assertThat(leader.fate(read)).as("a new one").isEqualTo("READY");
     }
 
-    /** Own writes that are under way put no key into limbo; what they replace is still the latest acknowledged value. */
+    /** Own writes that are in flight put no key into limbo; what they replace is still the latest acknowledged value. */
     @Test
     void ownWritesAreNotInLimbo() {
         TestNode leader = ledWithOldEntries(Tuning.of(3));
@@ -154,7 +155,7 @@ final class LimboTest {
 
     /** {@code strictLease} refuses reads and writes without a lease; whether a repeated write was done stays unknown. */
     @Test
-    void strictlyWithoutALeaseEverythingIsRefused() {
+    void strictLeaseRefusesEverythingWithoutALease() {
         TestNode leader = lapsed(Tuning.of(3).strict());
         assertThat(leader.fate(leader.propose("x", "1"))).isEqualTo("NO_LEASE");
         assertThat(leader.fate(leader.read())).isEqualTo("NO_LEASE");
@@ -171,7 +172,7 @@ final class LimboTest {
      * promise and serves nobody.
      */
     @Test
-    void strictlyTheNoOpComesAfterTheWait() {
+    void strictLeaseAppendsTheNoOpAfterOldLeasesEnd() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1, new OldLease(2, -1, 0, 300));
         assertThat(leader.eventKinds()).contains(Event.Kind.WAITING_FOR_OLD_LEASE);
         leader.advanceMillis(299);
@@ -193,7 +194,7 @@ final class LimboTest {
 
     /** Without an old lease there is nothing to wait for, and proof of stop ends the wait early. */
     @Test
-    void strictlyTheNoOpComesAtOnceWhenNothingIsOwed() {
+    void strictLeaseAppendsTheNoOpAtOnceWithoutOldLeases() {
         assertThat(Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1).lines())
                 .containsExactly("NO-OP 0");
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).strict()), 1, new OldLease(2, -1, 0, 300));

@@ -3,7 +3,6 @@ package io.tenure.raft;
 import io.tenure.storage.entry.TaggedLines;
 import java.nio.charset.StandardCharsets;
 
-/** Makes log entries as their lines, and reads them back, for tests that tell a log by what it says. */
 final class Lines {
     private Lines() {}
 

@@ -12,9 +12,9 @@ final class LivenessTest {
     private static final Entry A = Lines.set("a", "1", 0);
     private static final Entry B = Lines.set("b", "2", 0);
 
-    /** The disk is proven once per election timeout, not once per completed write. */
+    /** The disk is checked once per election timeout, not once per completed write. */
     @Test
-    void anIdleLeaderProvesItsDiskOncePerElectionTimeout() {
+    void anIdleLeaderChecksItsDiskOncePerElectionTimeout() {
         TestNode leader = TestNode.of(0, Tuning.of(1));
         leader.wake();
         leader.diskIsFast = false;
@@ -104,7 +104,7 @@ final class LivenessTest {
 
     /** A fetch whose entries the follower turned out to have no longer holds up what comes after them. */
     @Test
-    void aFetchThatWasOvertakenDoesNotBlockTheFollower() {
+    void anObsoleteFetchDoesNotBlockTheFollower() {
         TestNode leader = leaderThatMustFetch();
         Message.AppendEntry heartbeat = Peers.lastAppend(leader, 1);
         leader.receive(1, Peers.ack(heartbeat, 3, 3));
@@ -114,9 +114,9 @@ final class LivenessTest {
         assertThat(Peers.lastAppend(leader, 1).entries()).isNotEmpty();
     }
 
-    /** Short lines: many more fit the bytes of a batch than a message may carry, and a peer refuses what is beyond. */
+    /** With short entries, a fetch returns more than a peer accepts in one message. */
     @Test
-    void ofManyFetchedEntriesAMessageCarriesNoMoreThanItMay() {
+    void fetchedEntriesRespectTheBatchLimit() {
         Entry[] log = new Entry[2 * Parameters.BATCH_ENTRIES_MAX];
         Arrays.fill(log, A);
         TestNode leader = TestNode.of(0, Tuning.of(3).logWindowBytesMax(1));
@@ -130,9 +130,8 @@ final class LivenessTest {
         assertThat(Peers.lastAppend(leader, 1).entries()).hasSize(Parameters.BATCH_ENTRIES_MAX);
     }
 
-    /** An answer to a message of an earlier term says nothing of where the logs meet in this one. */
     @Test
-    void anAnswerToAnEarlierTermMovesNothing() {
+    void aRejectionOfAnEarlierTermsMessageStartsNoProbe() {
         TestNode leader = leaderWithOwnEntryCommitted(Tuning.of(3));
         leader.propose("a", "1");
         leader.sent.clear();

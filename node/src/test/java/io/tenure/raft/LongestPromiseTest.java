@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.raft.lease.OldLease;
 import org.junit.jupiter.api.Test;
 
-/** What a restart has to reckon with is no longer than what may still be owed. */
+/** The persisted promise length, which a restarted node must wait for, shrinks when it safely can. */
 final class LongestPromiseTest {
     private final TestNode voter = TestNode.of(2, Tuning.of(3));
 
     @Test
-    void isForgottenOnceEveryLongerPromiseIsOver() {
+    void thePersistedLengthDropsOnceLongerPromisesExpire() {
         voter.receive(0, Peers.heartbeat(1, 8_000, 1));
         beat(7_950);
         assertThat(noted()).as("the first promise lasts").isEqualTo(8_000);
@@ -23,9 +23,8 @@ final class LongestPromiseTest {
                 .containsExactly(new OldLease(OldLease.UNKNOWN, -1, 0, 350));
     }
 
-    /** A promise that was made late in the span counts for the next one. */
     @Test
-    void isKeptWhileLongPromisesGoOn() {
+    void thePersistedLengthStaysWhileLongPromisesContinue() {
         voter.receive(0, Peers.heartbeat(1, 8_000, 1));
         beat(7_950);
         voter.receive(0, Peers.heartbeat(1, 8_000, 2));
@@ -37,15 +36,15 @@ final class LongestPromiseTest {
 
     /** Each change is a write that answers wait for. */
     @Test
-    void isNotChangedForALittle() {
+    void aSmallReductionIsNotPersisted() {
         voter.receive(0, Peers.heartbeat(1, 400, 1));
         beat(10_000);
         assertThat(noted()).isEqualTo(400);
     }
 
-    /** A leader promises nobody anything; what it noted as a follower is over as well. */
+    /** A leader makes no promises, and those that it made as a follower expire. */
     @Test
-    void isForgottenByALeader() {
+    void aLeaderAlsoLowersThePersistedLength() {
         TestNode leader = TestNode.of(0, Tuning.of(3)).with(new HardState(3, -1, 8_000), 0);
         Peers.elect(leader, 1);
         for (int i = 0; i < 200; i++) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Writes whose leader is gone before they are committed: their clients are never told "done" for what somebody else wrote. */
+/** A write whose leader is deposed before the commit is never reported as done because of another entry. */
 final class LostWriteScenarioTest {
     private final Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(2_000).electionMillis(400, 5_000));
 
@@ -13,7 +13,7 @@ final class LostWriteScenarioTest {
      * not even noticed, learns of both at once. The index is committed, the write is not.
      */
     @Test
-    void anotherLeadersEntryAtTheSameIndexCommits() {
+    void aWriteIsUnknownIfAnotherEntryCommitsAtItsIndex() {
         TestNode old = cluster.elect(0);
         cluster.isolate(0);
         long lost = old.propose("x", "lost");
@@ -29,9 +29,8 @@ final class LostWriteScenarioTest {
         assertThat(old.fate(lost)).isEqualTo("UNKNOWN");
     }
 
-    /** Nor when the first leads once more and itself commits what stands there now. */
     @Test
-    void theSameNodeLeadsAgainAndCommitsTheIndex() {
+    void aLostWriteStaysUnknownWhenItsLeaderIsReelected() {
         TestNode node = cluster.elect(0);
         cluster.isolate(0);
         long lost = node.propose("x", "lost");

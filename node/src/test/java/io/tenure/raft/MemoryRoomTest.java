@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Memory for keys and values: the least of what the members have counts, and what is under way counts, too. */
+/** The memory limit for keys and values is the smallest of all members, and counts writes in flight. */
 final class MemoryRoomTest {
     private static final long MIB = 1 << 20;
 
     private final Cluster cluster = Cluster.of(3);
 
-    /** The node's store takes so much, and may take so much. */
+    /** Reports the store's memory use and limit to the node's core. */
     private static void tell(TestNode node, long dataBytes, long dataBytesMax) {
         node.turn(new Input.Applied(node.raft().commitIndex(), dataBytes, dataBytesMax));
     }
@@ -28,7 +28,7 @@ final class MemoryRoomTest {
     }
 
     @Test
-    void theMemberWithLeastCounts() {
+    void theSmallestLimitApplies() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 3 * MIB, 5 * MIB);
         assertThat(leader.raft().memoryUse()).isEqualTo(new MemoryUse(MIB, 3 * MIB, 1));
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(2 * MIB);
@@ -37,9 +37,9 @@ final class MemoryRoomTest {
                 .isEqualTo(new MemoryUse(MIB, 5 * MIB, 2));
     }
 
-    /** It is to come back, and would lack for ever what it has no room for. */
+    /** It is expected back, and could never catch up with data that does not fit. */
     @Test
-    void aMemberThatIsGoneCountsWithWhatItToldLast() {
+    void aMemberThatIsDownKeepsItsLastReportedLimit() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 3 * MIB, 5 * MIB);
         cluster.pause(1);
         cluster.advanceMillis(5_000);
@@ -47,9 +47,9 @@ final class MemoryRoomTest {
         assertThat(leader.raft().memoryUse().node()).isEqualTo(1);
     }
 
-    /** It had less room while it wrote a snapshot, which is over when it is back. */
+    /** The limit was lower during a snapshot, which will be over when the member returns. */
     @Test
-    void whatAMemberLackedForAWhileIsForgottenWithIt() {
+    void aTemporarilyLowerLimitEndsWhenTheMemberDisconnects() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 5 * MIB, 9 * MIB);
         tell(cluster.node(1), MIB, 3 * MIB);
         cluster.advanceMillis(100);
@@ -59,7 +59,7 @@ final class MemoryRoomTest {
     }
 
     @Test
-    void whatIsUnderWayTakesRoomUntilItIsApplied() {
+    void unappliedEntriesCountAgainstTheLimit() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 9 * MIB, 9 * MIB);
         long before = leader.raft().memoryLeftBytes();
         leader.diskIsFast = false;
@@ -74,7 +74,7 @@ final class MemoryRoomTest {
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(before - 1100);
     }
 
-    /** As one of a leader that does not know of memory: it would else end, and then there would be no majority. */
+    /** An older leader ignores the limits. Without this rule, followers would run out of memory and the majority would be lost. */
     @Test
     void aFollowerWhoseDataHaveOutgrownItsMemoryTakesNoWritesUntilItHasMore() {
         TestNode leader = leaderOfMembersWith(9 * MIB, 9 * MIB, 9 * MIB);
@@ -110,7 +110,7 @@ final class MemoryRoomTest {
     }
 
     @Test
-    void whereNobodyLooksThereIsRoom() {
+    void memoryIsUnlimitedUntilALimitIsReported() {
         TestNode leader = cluster.elect(0);
         assertThat(leader.raft().memoryLeftBytes()).isEqualTo(Long.MAX_VALUE);
         assertThat(leader.raft().memoryUse().isScant()).isFalse();

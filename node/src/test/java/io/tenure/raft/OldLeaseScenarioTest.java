@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * What a new leader may have to wait for, however the promise behind it is hidden: by a restart, by other terms in between, by
- * a shorter lease, by a snapshot; and that none of it makes anybody wait who need not.
- */
+/** A new leader waits for old leases despite restarts, intervening terms, shorter leases and snapshots, but never needlessly. */
 final class OldLeaseScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
     private static final long ELECTION_MIN_MILLIS = 400;
@@ -18,7 +15,7 @@ final class OldLeaseScenarioTest {
      * another leader. That one commits nothing while the first may read by its lease.
      */
     @Test
-    void theOnlyVoterThatPromisedIsRestarted() {
+    void anOldLeaseIsAwaitedAfterItsOnlyVoterRestarts() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
         TestNode old = cluster.elect(0);
         cluster.cutBoth(0, 2);
@@ -87,7 +84,7 @@ final class OldLeaseScenarioTest {
      * promise, to itself as candidate.
      */
     @Test
-    void aCandidacyInBetweenEndsNoPromise() {
+    void aFailedElectionDoesNotEndAPromise() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
         cluster.cutBoth(0, 2);
         TestNode old = cluster.elect(0);
@@ -155,7 +152,7 @@ final class OldLeaseScenarioTest {
         return cluster.leader();
     }
 
-    /** And not much later: the wait ends with the lease, but for the margin that the clocks need. */
+    /** Also checks that the commit follows soon after the lease has ended. */
     private static void assertCommitsOnlyAfterLeaseOf(Cluster cluster, TestNode old, TestNode next) {
         cluster.settle();
         assertThat(old.isLeased()).as("elected during the old lease").isTrue();

@@ -15,7 +15,7 @@ final class PaperTest {
 
     /** 5.1: "if one server's current term is smaller than the other's, then it updates its current term to the larger value." */
     @Test
-    void everyMessageWithALargerTermIsFollowedByIt() {
+    void theHigherTermOfAnyMessageIsAdopted() {
         List<Message> messages = List.of(
                 Peers.requestVote(7, EMPTY),
                 Peers.vote(7, false),
@@ -71,7 +71,7 @@ final class PaperTest {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Peers.ackLast(leader, 1);
         Peers.ackLast(leader, 2);
-        leader.advanceMillis(2); // the commit of the NO-OP is told
+        leader.advanceMillis(2); // the commit of the NO-OP is announced
         for (int i = 0; i < 5; i++) {
             leader.sent.clear();
             leader.advanceMillis(50);
@@ -215,7 +215,7 @@ final class PaperTest {
 
     /** 5.2: "election timeouts are chosen randomly from a fixed interval". */
     @Test
-    void electionTimeoutsAreDrawnAnewFromTheInterval() {
+    void electionTimeoutsAreRandomWithinTheInterval() {
         TestNode node = new TestNode(0, Tuning.of(3), new SplittableRandom(1), 0);
         Set<Long> timeouts = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
@@ -228,7 +228,7 @@ final class PaperTest {
 
     /** 5.2: a new leader "sends heartbeat messages to all of the other servers to establish its authority and prevent new elections." */
     @Test
-    void aNewLeaderTellsEverybodyAtOnce() {
+    void aNewLeaderSendsHeartbeatsAtOnce() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(5)), 1, 2);
         assertThat(leader.sentOf(Message.AppendEntry.class)).hasSize(4);
     }
@@ -362,7 +362,7 @@ final class PaperTest {
 
     /** Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)". */
     @Test
-    void aFollowerCommitsOnlyWhatItKnowsToBeTheLeaders() {
+    void aFollowerCommitsOnlyEntriesKnownToMatchTheLeaders() {
         TestNode node = TestNode.of(0, Tuning.of(3));
         node.with(new HardState(2, -1, 0), 0, Lines.noOp(0), Lines.set("a", "mine", 1), Lines.set("b", "mine", 1));
         node.receive(1, Peers.append(2, new EntryId(1, 0), 3));

@@ -3,7 +3,7 @@ package io.tenure.raft;
 import io.tenure.raft.lease.OldLease;
 import java.util.List;
 
-/** What peers that do not exist would say: for tests that script a single node. */
+/** Messages of imaginary peers, for tests that script a single node. */
 final class Peers {
     private Peers() {}
 

@@ -37,7 +37,7 @@ final class PendingTest {
 
     /** What was appended and then lost its leader is unknown, never "not done". */
     @Test
-    void writesEndAsUnknownWithTheLeadership() {
+    void pendingWritesAreUnknownWhenLeadershipIsLost() {
         PendingWrites writes = new PendingWrites();
         writes.propose(1, 10);
         writes.await(2, 9);
@@ -68,7 +68,7 @@ final class PendingTest {
     }
 
     @Test
-    void readsAreRefusedWithTheLeadership() {
+    void pendingReadsAreRefusedWhenLeadershipIsLost() {
         LeaderReads reads = new LeaderReads(node);
         reads.add(1, Entry.NO_KEY);
         reads.startRound(7, 100);
@@ -82,7 +82,7 @@ final class PendingTest {
 
     /** A named limit; what is refused as BUSY was never appended. */
     @Test
-    void tooManyBytesUnderWayAreBusy() {
+    void tooManyUncommittedBytesAreRefusedAsBusy() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).uncommittedBytesMax(30)), 1);
         long first = leader.propose("a", "1");
         long second = leader.propose("b", "2");
@@ -115,7 +115,7 @@ final class PendingTest {
     }
 
     @Test
-    void tooManyRequestsUnderWayAreBusy() {
+    void tooManyPendingRequestsAreRefusedAsBusy() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         List<Input> reads = new ArrayList<>();
         for (int i = 0; i < 65_537; i++) {
@@ -138,7 +138,7 @@ final class PendingTest {
     }
 
     @Test
-    void aRepeatOfACommittedWriteIsAnsweredAtOnce() {
+    void aRetryOfACommittedWriteSucceedsAtOnce() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         long write = leader.propose("a", "1");
         long repeat = leader.await(2);

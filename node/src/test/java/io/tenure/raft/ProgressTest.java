@@ -75,7 +75,7 @@ final class ProgressTest {
     }
 
     @Test
-    void lateAnswersTakeNothingBack() {
+    void lateRepliesDoNotLowerTheIndexes() {
         progress.onSuccess(7, 9, 0);
         progress.onSuccess(3, 4, 0);
         assertThat(progress.matchIndex()).isEqualTo(7);
@@ -105,9 +105,9 @@ final class ProgressTest {
 
     // Through a leader.
 
-    /** Several AppendEntry in flight, each linked to the onebefore; after a reject one probes. */
+    /** Several AppendEntry in flight, each linked to the one before; after a reject one probes. */
     @Test
-    void aLeaderPipelinesOnceTheLogsMeet() {
+    void aLeaderPipelinesOnceTheLogsMatch() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         leader.propose("a", "1");
         assertThat(leader.sentTo(1, Message.AppendEntry.class))
@@ -121,7 +121,6 @@ final class ProgressTest {
                 .containsExactly(0L, 1L, 2L, 3L);
     }
 
-    /** A batch is bounded in bytes, but one larger entry travels alone. */
     @Test
     void batchesAreBoundedAndALargeEntryTravelsAlone() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3).batchBytesMax(40)), 1);
@@ -168,7 +167,7 @@ final class ProgressTest {
         assertThat(cluster.node(1).lines()).isEqualTo(leader.lines());
     }
 
-    /** Entries that memory has let go come from the disk, as many fetches as it takes. */
+    /** Evicted entries are read from disk, in as many fetches as needed. */
     @Test
     void aFollowerThatLagsIsServedFromDisk() {
         Cluster cluster = new Cluster(Tuning.of(3).logWindowBytesMax(100));

@@ -29,7 +29,7 @@ final class RaftLogTest {
     }
 
     @Test
-    void whatItDoesNotHoldIsAnError() {
+    void invalidIndexesAndTermsAreRejected() {
         log.append(Lines.noOp(3));
         log.append(Lines.noOp(3));
         log.evict(1, 0);

@@ -67,7 +67,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void aGrantForAStampOfAnEarlierLapIsIgnored() {
+    void aGrantForAnOverwrittenStampIsIgnored() {
         long old = stamp;
         for (int i = 0; i < Stamps.SLOTS; i++) {
             now += MILLI;
@@ -87,7 +87,7 @@ final class ReadLeaseTest {
     }
 
     @Test
-    void uncommittedKeysAreInLimboAndAUserLinePutsAllThere() {
+    void uncommittedKeysAreInLimboAndAUserEntryPutsAllThere() {
         append(grant(stamp), 2, set("a"));
         Lease lease = holder.readLease();
         assertThat(lease.limbo().contains(KeyHash.of("a"))).isTrue();

@@ -19,7 +19,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void anOutgoingLeaderHandsOverEvenToAFullDisk() {
+    void anOutgoingLeaderTransfersEvenToANodeWithAFullDisk() {
         cluster.others(0).forEach(node -> node.turn(new Input.DiskSpace(true, node.now)));
         cluster.advanceMillis(100);
         leader.turn(new Input.Reconfigure(without(0)));

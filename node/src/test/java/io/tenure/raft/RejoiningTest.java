@@ -12,12 +12,12 @@ final class RejoiningTest {
     private static final Entry[] TERM_3 = {Lines.noOp(3), Lines.set("a", "1", 3)};
 
     private final TestNode node = TestNode.of(2, Tuning.of(3)).with(HardState.forgotten(LEASE_MILLIS_MAX), 0);
-    /** What this life of the node asks for a pre-vote in: the term after the one that it knows when it starts. */
+    /** The term in the node's pre-vote requests: one more than its term at boot. */
     private long questionTerm;
 
-    /** It would not stand, nor vote for another, while its leader is on its way out. */
+    /** It would neither campaign nor vote, so it must not be the target of a transfer. */
     @Test
-    void itsLeaderDoesNotHandOverToIt() {
+    void aRejoiningNodeReportsThatItCannotLead() {
         answerAll(3);
         node.receive(0, append(3, 2));
         assertThat(node.sentOf(Message.AppendEntryReply.class))
@@ -33,7 +33,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void noVoteAndNoPreVoteIsGivenAndItNeverStands() {
+    void aRejoiningNodeNeitherVotesNorCampaigns() {
         answerAll(3);
         node.receive(0, Peers.requestPreVote(4, LONG_LOG));
         node.receive(0, Peers.requestVote(5, LONG_LOG));
@@ -48,7 +48,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void leadersGetNoAnswerBeforeEveryOtherMemberHasToldItsTerm() {
+    void leadersAreIgnoredUntilEveryMemberHasReportedItsTerm() {
         node.tick();
         assertThat(node.sentTo(0, Message.RequestVote.class)).hasSize(1);
         assertThat(node.sentTo(1, Message.RequestVote.class)).hasSize(1);
@@ -74,9 +74,9 @@ final class RejoiningTest {
         assertThat(node.sentTo(1, Message.AppendEntryReply.class)).anyMatch(Message.AppendEntryReply::success);
     }
 
-    /** Its sender may have voted for that life since. */
+    /** Its sender may have voted for this node between that reply and the restart. */
     @Test
-    void anAnswerToItsFormerLifeIsNone() {
+    void aReplyToAnEarlierBootIsIgnored() {
         node.receive(0, answer(3));
         node.receive(1, new Message.RequestVoteReply(3, true, false, 12, List.of()));
         node.sent.clear();
@@ -125,12 +125,9 @@ final class RejoiningTest {
                 .isTrue();
     }
 
-    /**
-     * Followers are told of a commit only as far as their leader has applied: entries beyond may have been committed because this
-     * node had them, and clients be told of them as soon as the leader's applier goes on.
-     */
+    /** {@code leaderCommit} is capped at the leader's applied index. Later entries may be committed only because this node had them. */
     @Test
-    void whatItsLeaderHasAppliedIsNotAllThatIsCommitted() {
+    void catchingUpUsesTheLeadersCommitIndexNotItsAppliedIndex() {
         answerAll(3);
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.receive(0, new Message.AppendEntry(3, EntryId.NONE, List.of(TERM_3), 2, 350, 0, 3, null));
@@ -144,7 +141,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void whatItCaughtUpWithIsDurableFirst() {
+    void rejoiningEndsOnlyOnceTheLogIsDurable() {
         answerAll(3);
         node.advanceMillis(LEASE_MILLIS_MAX);
         node.diskIsFast = false;
@@ -156,7 +153,7 @@ final class RejoiningTest {
     }
 
     @Test
-    void aRestartBeginsAnew() {
+    void aRestartRepeatsTheRejoin() {
         answerAll(3);
         node.receive(0, append(3, 1));
         node.advanceMillis(LEASE_MILLIS_MAX - 1);
@@ -180,7 +177,7 @@ final class RejoiningTest {
 
     /** An acknowledgement is of what is durable now, in a term that no forgotten vote is later than. */
     @Test
-    void whatItAcknowledgesAndPromisesMeanwhileCounts() {
+    void aRejoiningNodeAcknowledgesEntriesAndPromisesLeases() {
         answerAll(3);
         node.receive(0, append(3, 0));
         List<Message.AppendEntryReply> replies = node.sentTo(0, Message.AppendEntryReply.class);
@@ -190,7 +187,7 @@ final class RejoiningTest {
 
     /** A node loses its disk right after it has acknowledged: a leader that counts on it notices. */
     @Test
-    void aLeaderForgetsWhatAFollowerHasLost() {
+    void aLeaderResetsTheMatchIndexOfAFollowerThatLostEntries() {
         TestNode leader = Peers.elect(TestNode.of(0, Tuning.of(3)), 1);
         Peers.ackLast(leader, 1);
         leader.propose("a", "1");

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a leader brings its snapshot to a follower (paper, section 7). Every piece carries the lease. */
+/** How a leader brings its snapshot to a follower (paper, section 7). Every chunk carries the lease. */
 final class SnapshotSendingTest {
     private static final long NO_OFFSET = InstallSnapshotReply.NO_OFFSET;
     private static final EntryId BIG = new EntryId(5, 1);
@@ -35,7 +35,7 @@ final class SnapshotSendingTest {
 
     /** Section 7: "The leader ... send[s] snapshots to followers that lag behind": those whose log ends before its own begins. */
     @Test
-    void aLeaderSendsOneToAFollowerThatItsLogDoesNotReach() {
+    void aFollowerThatNeedsCompactedEntriesGetsASnapshot() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(3)));
 
@@ -55,9 +55,9 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).containsExactly(new Output.SnapshotFetch(2, first.last(), 4096, 4096, 0));
     }
 
-    /** Between regions a round trip for each piece would take hours; but heartbeats are not to wait behind all of it. */
+    /** Between regions a round trip for each chunk would take hours; but heartbeats are not to wait behind all of it. */
     @Test
-    void someOfItIsSentAhead() {
+    void aLimitedNumberOfChunksIsPipelined() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
         assertThat(sendAhead(leader, 0)).as("before its first answer").isEqualTo(1);
@@ -75,7 +75,7 @@ final class SnapshotSendingTest {
 
     /** Leadership came back to a node that had sent most of it: what is there already is not sent again. */
     @Test
-    void itGoesOnWhereTheFollowerStands() {
+    void aTransferResumesAtTheFollowersOffset() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
         sendAhead(leader, 0);
@@ -88,7 +88,7 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).containsExactly(new Output.SnapshotFetch(2, BIG, 90 * 4096, 4096, 0));
     }
 
-    /** Gives the leader each piece that it asks for, from the {@code next} one on; the first that it does not ask for. */
+    /** Supplies each chunk that the leader requests, from {@code next} on, and returns the first one that it does not request. */
     private static long sendAhead(TestNode leader, long next) {
         long piece = next;
         leader.advanceMillis(1);
@@ -125,9 +125,8 @@ final class SnapshotSendingTest {
         assertThat(append.entries()).hasSize(4);
     }
 
-    /** A piece or its answer that is lost is sent again, in time and not at once. */
     @Test
-    void aPieceWithoutAnswerIsSentAgain() {
+    void anUnacknowledgedChunkIsSentAgain() {
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
         leader.turn(new Input.SnapshotFetched(2, chunk(new EntryId(5, 1), 4096, 0, 4096)));
@@ -145,9 +144,8 @@ final class SnapshotSendingTest {
         }
     }
 
-    /** No faster than the limit. */
     @Test
-    void keepsToItsRate() {
+    void aTransferRespectsTheRateLimit() {
         tuning.snapshotBytesPerSecondMax = 4096 * 10;
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
@@ -161,7 +159,7 @@ final class SnapshotSendingTest {
     }
 
     @Test
-    void theTimeOfReadingAPieceIsNotWaitedOnceMore() {
+    void diskReadTimeDoesNotLowerTheRate() {
         tuning.snapshotBytesPerSecondMax = 4096 * 10;
         TestNode leader = leaderWithout(5);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
@@ -175,9 +173,8 @@ final class SnapshotSendingTest {
         assertThat(leader.snapshotTasks).hasSize(1);
     }
 
-    /** The promises of a follower that only gets pieces keep the lease. */
     @Test
-    void piecesAloneKeepTheLease() {
+    void chunksAloneRenewTheLease() {
         TestNode leader = leaderWithout(5);
         Peers.ackLast(leader, 1);
         leader.receive(2, Peers.reject(Peers.lastAppend(leader, 2), hint(0)));
@@ -195,7 +192,6 @@ final class SnapshotSendingTest {
         assertThat(leader.isLeader()).isTrue();
     }
 
-    /** A leader whose log moves on under a slow follower asks it anew where it stands. */
     @Test
     void compactionPastASlowFollowerLeadsToASnapshot() {
         TestNode leader = leaderWithout(2);

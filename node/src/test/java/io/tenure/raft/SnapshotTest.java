@@ -34,9 +34,9 @@ final class SnapshotTest {
         return replies.get(replies.size() - 1);
     }
 
-    /** Figure 13, 2 to 4: pieces go to the disk as they come; the reply on receipt makes the promise, the second one asks on. */
+    /** Figure 13, 2 to 4. The first reply makes the lease promise, and the second requests the next chunk. */
     @Test
-    void everyPieceRenewsTheLeaseAndIsKept() {
+    void everyChunkRenewsTheLeaseAndIsStored() {
         withLog(1, Lines.noOp(1));
         follower.receive(1, install(2, chunk(LAST, 20, 0, 10), 7));
 
@@ -50,7 +50,7 @@ final class SnapshotTest {
 
     /** "If last included entry is not in the log, discard the entire log" (figure 13, 7): also a longer one. */
     @Test
-    void takesThePlaceOfTheWholeLogOnceItIsThere() {
+    void aSnapshotReplacesTheWholeLogOnceItIsDurable() {
         withLog(
                 1,
                 Lines.noOp(1),
@@ -79,7 +79,7 @@ final class SnapshotTest {
 
     /** Figure 13, 6: what follows the last included entry stays; here nothing is replaced at all. */
     @Test
-    void isNotInstalledWhereTheLogHoldsItsEnd() {
+    void aSnapshotIsNotInstalledIfTheLogHasItsLastEntry() {
         withLog(
                 1,
                 Lines.noOp(1),
@@ -97,9 +97,8 @@ final class SnapshotTest {
         assertThat(lastReply(1)).isEqualTo(new InstallSnapshotReply(2, 7, true, LAST, NO_OFFSET, true));
     }
 
-    /** A snapshot older than what is committed here changes nothing. */
     @Test
-    void anOlderOneIsIgnored() {
+    void aSnapshotBelowTheCommitIndexIsIgnored() {
         follower.with(new HardState(2, HardState.NO_VOTE, 0), 3, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1));
         follower.receive(1, install(2, chunk(new EntryId(2, 1), 10, 0, 10), 7));
         follower.turn(new Input.ChunkStored(new EntryId(2, 1), 10, true));
@@ -111,7 +110,7 @@ final class SnapshotTest {
 
     /** While the log is being replaced, nothing else is done to it; the promise is still made. */
     @Test
-    void whileItIsInstalledTheLogStandsStill() {
+    void theLogDoesNotChangeDuringAnInstallation() {
         withLog(1, Lines.noOp(1));
         follower.diskIsFast = false;
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
@@ -131,12 +130,9 @@ final class SnapshotTest {
         assertThat(follower.applied).hasSize(1);
     }
 
-    /**
-     * One leader's snapshot may be installed under the next one, which goes on where it knows the logs to meet: that one must
-     * not take it that what it was acknowledged is lost, and shut this node out.
-     */
+    /** The installation may continue under the next leader, which must not conclude that this node has lost acknowledged entries. */
     @Test
-    void whileItIsInstalledNothingAcknowledgedSeemsLost() {
+    void aRejectionDuringAnInstallationRetractsNoAcknowledgement() {
         withLog(1, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1));
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
         EntryId end = new EntryId(3, 1);
@@ -158,7 +154,7 @@ final class SnapshotTest {
 
     /** What is found complete must still be there when it is installed, whoever leads by then. */
     @Test
-    void onePieceIsStoredAtATime() {
+    void oneChunkIsStoredAtATime() {
         withLog(1, Lines.noOp(1));
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
         follower.snapshotTasks.clear();
@@ -171,9 +167,9 @@ final class SnapshotTest {
         assertThat(follower.snapshotTasks).containsExactly(new Output.StoreChunk(other));
     }
 
-    /** The log stage may tell of a snapshot of its own in the turn in which it has installed another, and be heard first. */
+    /** The log stage may report a local snapshot in the turn in which it installs another, and that report may arrive first. */
     @Test
-    void whereTheNewLogBeginsMayBeToldBeforeItIsThere() {
+    void theNewBaseMayBeReportedBeforeTheInstallationCompletes() {
         withLog(2, Lines.noOp(1), Lines.noOp(1));
         follower.diskIsFast = false;
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
@@ -186,9 +182,8 @@ final class SnapshotTest {
         assertThat(follower.raft().commitIndex()).isEqualTo(6);
     }
 
-    /** A write that was on its way when the snapshot came never counts as an entry of the new log. */
     @Test
-    void whatWasBeingWrittenIsNeverAcknowledgedAsPartOfIt() {
+    void aWriteInFlightDoesNotCountForTheLogAfterASnapshot() {
         withLog(1, Lines.noOp(1));
         follower.diskIsFast = false;
         follower.receive(1, Peers.append(2, new EntryId(1, 1), 1, Lines.noOp(2), Lines.noOp(2)));
@@ -204,7 +199,7 @@ final class SnapshotTest {
 
     /** Entries that this log has no more are committed: an old message may speak of them. */
     @Test
-    void appendEntriesAcrossTheBoundaryMeetTheLog() {
+    void anAppendEntryMayOverlapCompactedEntries() {
         withLog(3, Lines.noOp(1), Lines.noOp(1), Lines.noOp(1)).compactTo(2);
         follower.receive(
                 1,
@@ -214,9 +209,8 @@ final class SnapshotTest {
         assertThat(follower.raft().log().base()).isEqualTo(new EntryId(2, 1));
     }
 
-    /** The follower keeps what comes while its disk is busy, and goes on in order. */
     @Test
-    void piecesWaitForTheDisk() {
+    void chunksWaitForTheDisk() {
         withLog(1, Lines.noOp(1));
         for (long i = 0; i < 3; i++) {
             follower.receive(1, install(2, chunk(LAST, 30, i * 10, 10), 7 + i));
@@ -233,7 +227,7 @@ final class SnapshotTest {
 
     /** It holds the whole log and could be elected, but nobody could read or be answered before the snapshot is loaded. */
     @Test
-    void whoLoadsASnapshotDoesNotStand() {
+    void aNodeDoesNotCampaignWhileItLoadsASnapshot() {
         withLog(1, Lines.noOp(1));
         follower.turn(new Input.Applied(1));
         follower.receive(1, install(2, chunk(LAST, 10, 0, 10), 7));
@@ -251,7 +245,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void theBaseOfALogStaysWhatItWas() {
+    void aCompactedLogKnowsTheTermOfItsBase() {
         RaftLog log = new RaftLog(new EntryId(4, 2));
         assertThat(log.last()).isEqualTo(new EntryId(4, 2));
         assertThat(log.holds(new EntryId(4, 2))).isTrue();

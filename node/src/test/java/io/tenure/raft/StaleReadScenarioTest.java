@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads at leaders that have been, or are about to be, replaced: whatever is delayed, paused or restarted, no client is told
- * a value older than one that was acknowledged before it asked. Leases are five times as long as election timeouts, so that
- * the next leader is always elected while the old one may still be leased.
+ * Reads at leaders that have been, or are about to be, replaced: whatever is delayed, paused or restarted, no client reads a value older
+ * than one that was acknowledged before it asked. Leases are five times as long as election timeouts, so that the next leader is always
+ * elected while the old one may still be leased.
  */
 final class StaleReadScenarioTest {
     private static final long LEASE_MILLIS = 2_000;
@@ -22,7 +22,7 @@ final class StaleReadScenarioTest {
      * the lease would outlast the wait of the next leader.
      */
     @Test
-    void answersThatTookLongMakeNoLongerLease() {
+    void slowRepliesDoNotLengthenTheLease() {
         TestNode old = leaderWithValue("old");
         cluster.hold(1, 0);
         cluster.hold(2, 0);
@@ -41,12 +41,9 @@ final class StaleReadScenarioTest {
         assertThat(ClientRead.at(old, "x")).isEqualTo(ClientRead.NOT_BY_LEASE);
     }
 
-    /**
-     * The process stands still for twice its lease, and the first thing that it then takes in is a client, not a timer. Only
-     * the clock, looked at now, can tell.
-     */
+    /** The process is paused for twice its lease, and then handles a client before any timer. Only a fresh clock reading shows that. */
     @Test
-    void aClientComesBeforeTheTimerOfALeaderThatWasPaused() {
+    void aPausedLeaderServesNoStaleReadBeforeItsTimerFires() {
         for (boolean strict : new boolean[] {false, true}) {
             Tuning tuning = Tuning.of(3).leaseMillis(LEASE_MILLIS);
             cluster = new Cluster(strict ? tuning.strict() : tuning);
@@ -148,7 +145,7 @@ final class StaleReadScenarioTest {
      * only then the answers to it arrive. They confirm nothing, neither for the old reads nor for new ones.
      */
     @Test
-    void answersToAnOldRoundArriveInALaterLeadership() {
+    void repliesToAnOldReadRoundConfirmNothingInALaterTerm() {
         cluster = new Cluster(Tuning.of(3).electionMillis(400, 2_000));
         TestNode leader = leaderWithValue("old");
         cluster.hold(1, 0);
@@ -183,7 +180,7 @@ final class StaleReadScenarioTest {
      * clock at all.
      */
     @Test
-    void aClockOutsideItsBoundReadsWhatIsStale() {
+    void aClockOutsideItsDriftBoundCausesStaleReads() {
         for (double bound : new double[] {0.01, 0.5}) {
             cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS).drift(bound));
             TestNode old = leaderWithValue("old");

@@ -12,7 +12,7 @@ class StampsTest {
     private final Stamps stamps = new Stamps(new SplittableRandom(1));
 
     @Test
-    void theAgeCountsFromTheSendingWheneverTheEchoComes() {
+    void stalenessCountsFromTheStampsSendTime() {
         long first = stamps.next(10 * MILLI);
         stamps.next(50 * MILLI);
         stamps.onEcho(new Message.Echo(first, 7), 7);
@@ -20,14 +20,14 @@ class StampsTest {
     }
 
     @Test
-    void whatIsSentWithinAMillisecondCountsFromTheFirst() {
+    void repliesWithinAMillisecondShareAStamp() {
         long first = stamps.next(10 * MILLI);
         assertThat(stamps.next(10 * MILLI + 1)).isEqualTo(first);
         assertThat(stamps.next(11 * MILLI)).isNotEqualTo(first);
     }
 
     @Test
-    void dataThatLackTheLeadersEntriesAreAsOldAsBefore() {
+    void anEchoCountsOnlyOnceItsIndexIsApplied() {
         stamps.onEcho(new Message.Echo(stamps.next(10 * MILLI), 7), 7);
         stamps.onEcho(new Message.Echo(stamps.next(20 * MILLI), 9), 7);
         assertThat(stamps.freshness().sinceNanos(6)).isEmpty();
@@ -36,7 +36,7 @@ class StampsTest {
     }
 
     @Test
-    void anEchoOfAnEarlierLifeMeansNothing() {
+    void anEchoFromBeforeARestartIsIgnored() {
         long earlier = new Stamps(new SplittableRandom(2)).next(MILLI);
         stamps.next(10 * MILLI);
         stamps.onEcho(new Message.Echo(earlier, 7), 7);
@@ -44,7 +44,7 @@ class StampsTest {
     }
 
     @Test
-    void aFollowerThatLagsForeverKeepsTheNewestThatItHas() {
+    void aLaggingFollowerKeepsTheConfirmationOfItsAppliedIndex() {
         for (int i = 0; i < 1000; i++) {
             stamps.onEcho(new Message.Echo(stamps.next(i * MILLI), i), 3);
         }

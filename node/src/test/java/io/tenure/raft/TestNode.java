@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One core with a disk and a clock that the test turns by hand. Alone it is fed messages of peers that do not exist; {@link
- * Cluster} joins several. A verb is a whole turn of the loop: inputs, then {@code finishTurn}, then the output is taken.
+ * One core with a disk and a clock that the test turns by hand. Alone it is fed messages of peers that do not exist; {@link Cluster} joins
+ * several. Each input method runs a whole turn of the loop: inputs, then {@code finishTurn}, then the output is taken.
  */
 final class TestNode {
     final int id;
@@ -20,9 +20,9 @@ final class TestNode {
 
     /** This node's own monotonic clock. */
     long now;
-    /** Whether writes are forced as soon as they are taken; otherwise {@link #force} does it. */
+    /** Whether writes are synced as soon as they are taken; otherwise {@link #force} does it. */
     boolean diskIsFast = true;
-    /** Whether an empty log keeps this node from standing no more; a test of the first election has it otherwise. */
+    /** Whether the node may campaign with an empty log at once. Tests of the first election turn this off. */
     boolean peersAreKnownEmpty = true;
     /** Whether fetches are answered at once from the disk. */
     boolean fetchesAreFast = true;
@@ -44,7 +44,7 @@ final class TestNode {
     final List<Output.DiskTask> snapshotTasks = new ArrayList<>();
     final List<EntryId> installed = new ArrayList<>();
     final List<Event> events = new ArrayList<>();
-    /** From which indexes on the log was cut. */
+    /** The indexes from which the log was truncated. */
     final List<Long> truncations = new ArrayList<>();
 
     private long appliedIndex;
@@ -91,7 +91,7 @@ final class TestNode {
         return this;
     }
 
-    /** Process death: what was not forced is lost. The commit index is known to the disk. */
+    /** Process death: what was not synced is lost. The commit index is known to the disk. */
     void crash() {
         durableCommit = Math.min(raft.commitIndex(), raft.durableIndex());
         writing.clear();
@@ -113,7 +113,6 @@ final class TestNode {
         return raft;
     }
 
-    // Inputs.
 
     void turn(Input... inputs) {
         for (Input input : inputs) {
@@ -185,7 +184,6 @@ final class TestNode {
         return ticket;
     }
 
-    // The disk.
 
     /** The journal takes a write, if one waits and it is idle. */
     boolean takeWrite() {
@@ -209,7 +207,7 @@ final class TestNode {
         return !writing.isEmpty();
     }
 
-    /** The oldest write reaches the disk, and the core is told. */
+    /** The oldest write reaches the disk, and the core is notified. */
     void force() {
         if (writing.isEmpty()) {
             takeWrite();
@@ -276,7 +274,6 @@ final class TestNode {
         return new Input.Fetched(fetch.peer(), fetch.firstIndex(), List.copyOf(entries));
     }
 
-    // What can be seen.
 
     long appliedIndex() {
         return appliedIndex;

@@ -12,8 +12,8 @@ final class TransferScenarioTest {
     private static final long ELECTION_MIN_MILLIS = 400;
 
     /**
-     * The successor leads and commits at once, though the old leader's lease would have lasted for long; and by the time it is
-     * asked to stand, nobody reads at the old leader any more.
+     * The successor leads and commits at once, though the old leader's lease would have lasted for long; and by the time it is asked to
+     * campaign, nobody reads at the old leader any more.
      */
     @Test
     void theSuccessorCommitsAtOnceAndTheOldLeaderReadsNoMore() {
@@ -32,7 +32,7 @@ final class TransferScenarioTest {
         assertThat(old.isLeader()).isTrue();
 
         cluster.healAll();
-        // Neither its answers nor its vote prove that the old leader has stopped: its own word has to do.
+        // No reply of the old leader proves that its lease has ended, so its release must suffice.
         cluster.underWay(0, 1).forEach(packet -> {
             cluster.isolate(0);
             cluster.deliver(packet);
@@ -54,12 +54,9 @@ final class TransferScenarioTest {
         assertThat(old.appliedLines()).isEqualTo(next.appliedLines());
     }
 
-    /**
-     * The word to the successor gets stuck, the transfer is given up, and the leader has earned a new lease when the word
-     * arrives after all. It releases the old epoch only: the successor waits.
-     */
+    /** TimeoutNow arrives after the transfer was aborted and the leader has a new lease. It releases only the old epoch. */
     @Test
-    void aLateWordReleasesNothingThatWasPromisedSince() {
+    void aLateTimeoutNowDoesNotReleaseANewerLease() {
         Cluster cluster = new Cluster(Tuning.of(3).leaseMillis(LEASE_MILLIS));
         TestNode old = cluster.elect(0);
         cluster.holdIf(packet -> packet.message() instanceof Message.TimeoutNow);
@@ -92,7 +89,7 @@ final class TransferScenarioTest {
         assertThat(next.fate(write)).isEqualTo("READY");
     }
 
-    /** A voter remembers the word: what another voter still owes of the same epoch is void, and what is later is not. */
+    /** A voter remembers the release, which also cancels the promises that other voters report for that epoch. */
     @Test
     void aLeaderThatStopsWithoutASuccessorIsNotWaitedFor() {
         Cluster cluster = new Cluster(Tuning.of(5).leaseMillis(LEASE_MILLIS));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
-/** A node whose applier stands still, as while a snapshot is loaded, is not sent all that comes meanwhile. */
+/** A node whose applier stalls, as while a snapshot is loaded, is not sent all that comes meanwhile. */
 final class UnappliedTest {
     private static final int INFLIGHT_BYTES_MAX = 200;
 
@@ -27,7 +27,7 @@ final class UnappliedTest {
     }
 
     @Test
-    void acknowledgesNoMoreThanCanWait() {
+    void acknowledgementsPauseWhileTooManyEntriesAreUnapplied() {
         node.turn(new Input.Applied(0));
         long waiting = 4 * INFLIGHT_BYTES_MAX / entry.memoryBytes();
         while (received < waiting) {
@@ -42,9 +42,9 @@ final class UnappliedTest {
         assertThat(acknowledged()).as("the next heartbeat's answer says all").isEqualTo(received);
     }
 
-    /** An election timeout makes another follower of it, in the same term: a leader that is told less takes its data for lost. */
+    /** The timeout resets the follower role within the same term. A lower index would look like data loss to the leader. */
     @Test
-    void acknowledgesNoLessAfterAnElectionTimeout() {
+    void theAcknowledgedIndexDoesNotFallAfterAnElectionTimeout() {
         node.turn(new Input.Applied(0));
         long before = 0;
         for (int i = 0; i < 20; i++) {
@@ -58,9 +58,9 @@ final class UnappliedTest {
         assertThat(receive()).isEqualTo(before);
     }
 
-    /** A former life may have acknowledged all that is on the disk, and a late message is answered before that is known. */
+    /** Before the restart, the node may have acknowledged its whole log. A delayed message then verifies only a part of it. */
     @Test
-    void acknowledgesNoLessThanBeforeARestart() {
+    void theAcknowledgedIndexDoesNotFallAfterARestart() {
         Entry[] log = Collections.nCopies(20, entry).toArray(Entry[]::new);
         node.with(new HardState(0, HardState.NO_VOTE, 0), 0, log);
         node.turn(new Input.Applied(0));
@@ -71,7 +71,7 @@ final class UnappliedTest {
     }
 
     @Test
-    void aSnapshotTakesThePlaceOfWhatWaits() {
+    void aSnapshotClearsTheUnappliedBytes() {
         Unapplied unapplied = new Unapplied();
         unapplied.onCommit(5, 100);
         unapplied.onCommit(9, 50);

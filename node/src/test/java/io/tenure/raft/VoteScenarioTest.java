@@ -9,9 +9,9 @@ final class VoteScenarioTest {
     private final Cluster cluster = Cluster.of(3);
 
     /**
-     * A voter loses power after it was asked for its vote and before its disk has it, and another one after that. A second
-     * candidate of the same term gets the vote of the first one, who has told nobody of any, and not that of the other. Term
-     * and vote are one write: no crash leaves the one without the other.
+     * A voter loses power after it was asked for its vote and before its disk has it, and another one after that. A second candidate of the
+     * same term gets the vote of the first one, which never sent its vote, and not that of the other. Term and vote are one write: no crash
+     * leaves the one without the other.
      */
     @Test
     void aVoterLosesPowerBeforeAndAfterItsVoteIsDurable() {

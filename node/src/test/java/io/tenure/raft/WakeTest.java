@@ -205,7 +205,7 @@ final class WakeTest {
         }
     }
 
-    /** With nothing to do there are heartbeats and their answers, and the leader's proof of its disk. */
+    /** With nothing to do there are heartbeats and their answers, and the leader's disk checks. */
     private static void assertIdle(World world) {
         world.messages = 0;
         world.writes = 0;

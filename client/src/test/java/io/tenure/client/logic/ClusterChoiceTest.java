@@ -33,7 +33,7 @@ final class ClusterChoiceTest {
 
     @ParameterizedTest
     @CsvSource({"shop, shop@7:000000000000000a", "shop@7:000000000000000a, shop@7"})
-    void anAbsentPartIsNotADifference(String first, String second) {
+    void aPartialClusterIdentityMatchesTheFullOne(String first, String second) {
         long read = script.get("k");
         reach(1);
         greet(0, first);
@@ -104,7 +104,7 @@ final class ClusterChoiceTest {
     }
 
     @Test
-    void anOutageNextToAnotherClusterIsOnlyAnOutage() {
+    void anOutageDoesNotMeanTheClusterIsGoneIfAnotherRunsElsewhere() {
         serveAtNode0();
         greet(1, "shop@8");
         script.pass(1);

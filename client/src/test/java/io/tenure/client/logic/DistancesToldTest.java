@@ -9,12 +9,12 @@ import io.tenure.protocol.proto.RoundTrip;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who asks the leader for longer than a moment lets it know where it is. */
+/** A long-lived client reports its round-trip times to the cluster. */
 class DistancesToldTest {
     private final LogicScript world = new LogicScript(1);
 
     @Test
-    void roundTripsAreMeasuredAndThenTold() {
+    void roundTripsAreMeasuredAndThenReported() {
         ask();
         world.pass(2_900);
         ask();
@@ -45,7 +45,7 @@ class DistancesToldTest {
         world.done(world.next());
     }
 
-    /** The probes that leave with a request, which is answered. */
+    /** Runs a read, and returns the probes that were sent with it. */
     private List<Sent> askAndTakeProbes() {
         world.get("k");
         List<Sent> probes =

@@ -27,7 +27,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void hintsInACircleArePausedAndEndInAskingEverybody() {
+    void cyclicHintsCauseAPauseAndThenAllNodesAreTried() {
         long get = world.get("a");
         Set<Integer> asked = new TreeSet<>();
         int requests = 0;
@@ -72,7 +72,7 @@ class LeaderSearchTest {
         assertThat(world.next().node()).isEqualTo(third.node());
     }
 
-    /** The client's region was cut off: everybody else is suspect when it hears of the next leader. */
+    /** After a partition, the client still suspects all other nodes when it learns of the next leader. */
     @Test
     void aHintToALeaderOfALaterTermIsFollowedWhateverHappenedBefore() {
         int old = aLeaderAnsweringIn(10).node();
@@ -95,7 +95,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aLeaderThatFallsSilentIsLeftLongBeforeTheTimeOut() {
+    void aSilentLeaderIsAbandonedBeforeTheAttemptTimesOut() {
         Sent leader = aLeaderAnsweringIn(10);
         long get = world.get("b");
         Sent silent = world.next();
@@ -111,7 +111,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aLeaderWhoseAnswersTakeLongIsGivenLonger() {
+    void aLeaderWithHighLatencyMayBeSilentLonger() {
         aLeaderAnsweringIn(200);
         world.get("b");
         world.next();
@@ -150,7 +150,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aSlowButAudibleLeaderIsReturnedToByHint() {
+    void aHintToASlowButResponsiveLeaderIsFollowed() {
         world.get("a");
         Sent slow = world.next();
         for (int i = 0; i < 5; i++) {
@@ -166,7 +166,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void doesNotPileUpCopiesOnASilentConnection() {
+    void aRequestIsNotRepeatedOnASilentConnection() {
         world.get("a");
         Sent first = world.next();
         for (int node = 0; node < 3; node++) {
@@ -218,7 +218,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aHintThatIsNoAddressIsIgnored() {
+    void aHintWithAnInvalidAddressIsIgnored() {
         for (String address :
                 new String[] {"", ":1", "h", "h:", "h:0", "h:65536", "h:1x", "h:123456", "::1:7200", " :1", "[]:1"}) {
             assertThat(KnownNodes.isAddress(address)).as(address).isFalse();
@@ -268,7 +268,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void newsOfAnOldConnectionIsNotTakenForNewsOfTheNewOne() {
+    void aLateEventOfAnOldConnectionIsIgnored() {
         world.get("a");
         Sent first = world.next();
         world.disconnect(first.node());

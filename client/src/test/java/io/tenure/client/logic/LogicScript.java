@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Plays the world to a {@link RequestLogic}, a step at a time; nodes are told apart by the position of their address. */
+/** Drives a {@link RequestLogic} step by step. Nodes are identified by the position of their address. */
 final class LogicScript {
     static final long MILLIS = 1_000_000;
     static final long DEADLINE_MILLIS = 10_000;

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of writes against a cluster that loses connections, stops, changes leaders, gives wrong hints, loses
- * answers and forgets sessions, all by seed. Its log is the judge of what the callers were told.
+ * Thousands of writes against a cluster that loses connections, stops, changes leaders, gives wrong hints, loses answers and forgets
+ * sessions, all by seed. The reported outcomes are checked against its log.
  */
 class OutcomesHoldTest {
     private static final long MILLIS = 1_000_000;
@@ -107,7 +107,7 @@ class OutcomesHoldTest {
             }
         }
 
-        /** In order on each connection; a stopped node reads when it goes on, even from a closed connection. */
+        /** Delivers in order on each connection. A paused node reads its requests when it resumes, even from a closed connection. */
         private void deliver(int connection, Runnable arrival) {
             long at = Math.max(now + random.nextLong(5 * MILLIS), lastArrival.getOrDefault(connection, 0L) + 1);
             lastArrival.put(connection, at);
@@ -275,7 +275,7 @@ class OutcomesHoldTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 100, 200, 300})
-    void theLogAgreesWithWhatCallersWereTold(long from) {
+    void reportedOutcomesMatchTheLog(long from) {
         int done = 0;
         int notDone = 0;
         int unknown = 0;
@@ -309,7 +309,7 @@ class OutcomesHoldTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 100, 200, 300})
-    void leaderChangesAndStoppedNodesAreAbsorbed(long from) {
+    void leaderChangesAndPausedNodesFailNoRequest(long from) {
         for (long seed = from; seed < from + 50; seed++) {
             World world = play(seed, true, false);
             world.results.values().removeIf(result -> !(result instanceof Result.Failed));
@@ -319,7 +319,7 @@ class OutcomesHoldTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void theSameSeedGivesTheSameStory(long seed) {
+    void theSameSeedGivesTheSameActions(long seed) {
         assertThat(play(seed, false, true).story.toString())
                 .isEqualTo(play(seed, false, true).story.toString());
     }

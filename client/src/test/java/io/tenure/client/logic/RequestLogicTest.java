@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What callers are told, case by case. */
 class RequestLogicTest {
     private final LogicScript world = new LogicScript(1);
 
@@ -36,7 +35,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void tellsDoneWithNodeTermAndIndex() {
+    void aSuccessfulWriteReportsNodeTermAndIndex() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent sent = world.next();
@@ -45,7 +44,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void tellsAbsentFromEmpty() {
+    void anAbsentKeyDiffersFromAnEmptyValue() {
         long absent = world.get("a");
         long empty = world.get("b");
         world.done(world.next());
@@ -55,7 +54,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void resendsUnderTheSameNameAfterATimeOutAndAbsorbsIt() {
+    void aTimedOutWriteIsRetriedWithTheSameRequestId() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -69,7 +68,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void aLateAnswerIsAsGoodAsAPunctualOne() {
+    void aLateReplyCompletesTheWrite() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -96,7 +95,7 @@ class RequestLogicTest {
     private void refuseAll(Outcome refusal, long operation) {
         while (!world.results.containsKey(operation)) {
             while (!world.sent.isEmpty()) {
-                // Busy or without a lease, it leads all the same.
+                // A node that is busy or has no lease is still the leader.
                 world.answer(world.next(), reply(0, refusal).setLeaderId(refusal == Outcome.NOT_LEADER ? -1 : 0));
             }
             world.pass(10);
@@ -104,7 +103,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void oneUnansweredAttemptMakesItUnknownWhateverTheOthersSaid() {
+    void oneUnansweredAttemptMakesTheOutcomeUnknown() {
         long set = world.set("a", "1");
         world.openSession(8);
         world.next();
@@ -128,7 +127,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void aBrokenConnectionMakesItUnknown() {
+    void aBrokenConnectionMakesTheOutcomeUnknown() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -138,7 +137,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void theServersUnknownIsAskedAgainUnderTheSameName() {
+    void anUnknownReplyIsRetriedWithTheSameRequestId() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -152,7 +151,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void theServersUnknownStaysUnknown() {
+    void laterRefusalsDoNotResolveAnUnknownOutcome() {
         long set = world.set("a", "1");
         world.openSession(8);
         Sent first = world.next();
@@ -162,7 +161,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void anOutcomeOfALaterVersionIsTakenForUnknown() {
+    void anUnrecognizedOutcomeCountsAsUnknown() {
         long set = world.set("a", "1");
         world.openSession(8);
         world.answer(world.next(), reply(0, Outcome.DONE).setOutcomeValue(99));
@@ -192,7 +191,7 @@ class RequestLogicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SESSION_EXPIRED", "NUMBER_TOO_OLD"})
-    void aLostNameIsReplacedOnlyIfNoAttemptCanHaveReachedALog(Outcome lost) {
+    void anExpiredRequestIdIsReplacedOnlyIfNoAttemptCanHaveReachedALog(Outcome lost) {
         long first = world.set("a", "1");
         long second = world.set("b", "2");
         world.openSession(8);
@@ -246,7 +245,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void asksAgainUnderTheOldName() {
+    void anExplicitRetryUsesTheOriginalRequestId() {
         WriteId id = new WriteId(5, 2, 31);
         long asked = world.ask(id, "a", "1");
         Sent sent = world.next();
@@ -259,7 +258,7 @@ class RequestLogicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SESSION_EXPIRED", "NUMBER_TOO_OLD", "INVALID"})
-    void anAskedWriteIsNeverCertainlyNotDoneNorRenamed(Outcome refusal) {
+    void aRefusedExplicitRetryStaysUnknownAndKeepsItsRequestId(Outcome refusal) {
         WriteId id = new WriteId(5, 2, 31);
         long asked = world.ask(id, "a", "1");
         world.answer(world.next(), reply(0, refusal));
@@ -269,7 +268,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void limitsAreToldWithTheirNumbers() {
+    void aSizeErrorStatesTheSizeAndTheLimit() {
         long key = world.set("k".repeat(4097), "v");
         assertThat(world.failed(key).failure()).isEqualTo(Failure.INVALID);
         assertThat(world.failed(key).reason()).isEqualTo("key of 4097 bytes: the limit is 4096");
@@ -280,7 +279,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void closingEndsEachWithWhatIsKnownOfIt() {
+    void closingEndsEachOperationWithItsKnownOutcome() {
         long sent = world.set("a", "1");
         world.openSession(1);
         world.next();
@@ -297,7 +296,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void neverOutlivesItsDeadline() {
+    void anOperationEndsAtItsDeadline() {
         world.accepting(false);
         long set = world.set("a", "1");
         long get = world.get("a");
@@ -326,9 +325,9 @@ class RequestLogicTest {
         assertThat(world.failed(refused).reason()).isEqualTo("connection refused");
     }
 
-    /** Nobody leads for a while: the search must not add much to that, and must not become a storm. */
+    /** The search must neither prolong an outage much nor flood the nodes. */
     @Test
-    void aSearchThatHasJustBegunAsksAgainSoonAndALongOneSeldom() {
+    void pausesGrowWithTheLengthOfTheLeaderSearch() {
         world.get("a");
         long from = world.now;
         long last = from;
@@ -349,7 +348,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void answersToNobodyAreIgnored() {
+    void repliesToUnknownRequestsAreIgnored() {
         long get = world.get("a");
         Sent sent = world.next();
         world.logic.reply(
@@ -363,7 +362,7 @@ class RequestLogicTest {
     }
 
     @Test
-    void whoHasSentTwiceBelievesOnlyAnAnswerThatSpendsTheNumber() {
+    void aRetriedTransactionAcceptsOnlyAResultThatIsLogged() {
         long lock = world.logic.transact(
                 world.now, TransactionRequest.getDefaultInstance(), null, RequestLogic.NEVER, null);
         world.absorb();

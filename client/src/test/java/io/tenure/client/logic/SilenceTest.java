@@ -8,7 +8,7 @@ import io.tenure.protocol.proto.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is to blame when no answer comes: a node, its connection, or the client that did not listen. */
+/** Missing replies, caused by a node, its connection or a paused client. */
 class SilenceTest {
     private static final long IDLE_MILLIS = 60_000;
 
@@ -24,7 +24,7 @@ class SilenceTest {
         script.pass(0);
     }
 
-    /** Nothing but probes, which a forgotten connection swallows like all else. */
+    /** Skips probes. */
     private LogicScript.Sent nextWrite() {
         LogicScript.Sent sent = script.next();
         while (!sent.request().hasSet()) {
@@ -34,7 +34,7 @@ class SilenceTest {
     }
 
     @Test
-    void connectionsThatAFirewallForgotCostAMoment() {
+    void connectionsDroppedByAFirewallAreReplacedQuickly() {
         writeOnce();
         script.pass(IDLE_MILLIS);
         script.sent.clear();
@@ -58,9 +58,8 @@ class SilenceTest {
         assertThat((script.now - start) / LogicScript.MILLIS).isLessThan(400);
     }
 
-    /** There is nobody else to ask first. */
     @Test
-    void soDoesTheOnlyOne() {
+    void aDroppedConnectionToTheOnlyNodeIsReplacedQuickly() {
         script = new LogicScript(1, List.of("one:7200"));
         writeOnce();
         script.pass(IDLE_MILLIS);
@@ -86,7 +85,7 @@ class SilenceTest {
     }
 
     @Test
-    void aQuestionAboutTheStatusIsAskedAgainOnTheNewConnection() {
+    void aStatusRequestIsRetriedOnTheNewConnection() {
         writeOnce();
         script.pass(IDLE_MILLIS);
         script.sent.clear();
@@ -100,7 +99,7 @@ class SilenceTest {
     }
 
     @Test
-    void aQuestionAboutTheStatusHasAllTheTimeOfItsCaller() {
+    void aStatusRequestWaitsUntilItsDeadline() {
         script.accepting(false);
         long status = script.status(1);
         script.pass(LogicScript.DEADLINE_MILLIS - 500);
@@ -113,7 +112,7 @@ class SilenceTest {
     }
 
     @Test
-    void aClientThatStoodStillBlamesNobodyAndReadsWhatHasArrived() {
+    void aPausedClientReadsPendingRepliesBeforeTimingOut() {
         writeOnce();
         long write = script.set("a", "2");
         LogicScript.Sent sent = nextWrite();
@@ -126,7 +125,7 @@ class SilenceTest {
     }
 
     @Test
-    void withoutAnAnswerTheClientSaysThatItStoodStill() {
+    void aTimeoutMentionsThatTheClientWasPaused() {
         writeOnce();
         long write = script.set("a", "2");
         script.now += 2 * LogicScript.DEADLINE_MILLIS * LogicScript.MILLIS;
@@ -138,7 +137,7 @@ class SilenceTest {
     }
 
     @Test
-    void whatANodeAddsCannotContradictTheOutcome() {
+    void aNodesReasonCannotContradictTheReportedOutcome() {
         for (Outcome refusal : List.of(Outcome.SESSION_EXPIRED, Outcome.NUMBER_TOO_OLD)) {
             LogicScript told = new LogicScript(1);
             long write = told.set("a", "1");

@@ -26,7 +26,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void theNextRequestGoesToWhoeverLeadsNow() {
+    void theNextRequestGoesToTheNewLeader() {
         world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.notLeader(sent, 0);
@@ -37,7 +37,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void whatTheLeaderRefusesIsCertainlyNotDone() {
+    void aRefusedTransferIsCertainlyNotDone() {
         long transfer = world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.answer(
@@ -47,16 +47,16 @@ final class TransferLogicTest {
     }
 
     @Test
-    void aStrangerIsInvalid() {
+    void aTransferToANonMemberIsInvalid() {
         long transfer = world.transfer(9);
         LogicScript.Sent sent = world.next();
         world.answer(sent, LogicScript.reply(sent.node(), Outcome.INVALID).setReason("no such member"));
         assertThat(world.failed(transfer).failure()).isEqualTo(Failure.INVALID);
     }
 
-    /** Asked again, the next leader would hand over as well. */
+    /** A retry would make the next leader transfer leadership too. */
     @Test
-    void withoutATargetALostAnswerIsNotAskedForAgain() {
+    void aTransferWithoutATargetIsNotRetriedAfterALostReply() {
         long transfer = world.transfer(Operation.ANY);
         LogicScript.Sent sent = world.next();
         assertThat(sent.request().getTransfer().hasTarget()).isFalse();
@@ -67,7 +67,7 @@ final class TransferLogicTest {
     }
 
     @Test
-    void withATargetALostAnswerIsAskedForAgain() {
+    void aTransferWithATargetIsRetriedAfterALostReply() {
         long transfer = world.transfer(2);
         LogicScript.Sent sent = world.next();
         world.disconnect(sent.node());

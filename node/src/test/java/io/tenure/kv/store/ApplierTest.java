@@ -18,11 +18,10 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What an applier makes of the snapshots that it is to begin. */
 final class ApplierTest {
-    /** A loaded snapshot may bring more than was asked for; that no other is written then must be told, or none ever is. */
+    /** A loaded snapshot may be newer than the request. Unless the applier declines it, no further snapshot is ever requested. */
     @Test
-    void anOrderForAStateThatIsGoneIsDeclined() {
+    void aSnapshotRequestBelowTheAppliedIndexIsDeclined() {
         StateMachine store = new StateMachine();
         Inbox<ApplyBatch> batches = new Inbox<>(4, () -> {});
         Inbox<SnapshotTask> tasks = new Inbox<>(4, () -> {});
@@ -70,7 +69,7 @@ final class ApplierTest {
     }
 
     @Test
-    void cleaningThatWasPutOffIsMadeUpForInPauses() {
+    void deferredCompactionRunsInStepsWithPauses() {
         StateMachine store =
                 new StateMachine(new MemoryBounds((9 << 20) + 40_000 * KeyTree.dataBytesOf(6), 12 << 20, 0));
         store.beginCatchingUp();

@@ -32,7 +32,7 @@ final class ApplierTurnsTest {
     private long nowNanos;
     private long lastIndex;
 
-    /** Each look at the clock takes a millisecond. */
+    /** Each clock reading advances time by a millisecond. */
     private final Applier applier = new Applier(
             store,
             () -> nowNanos += 1_000_000,

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class ConcurrentStoreTest {
     @Test
-    void whoSeesTheIndexSeesItsValuesAndSnapshotsAreOfOneIndex() throws InterruptedException {
+    void concurrentReadsAndSnapshotsAreConsistentWithTheirIndex() throws InterruptedException {
         assertThat(new StoreStress().run()).isNull();
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class KeyTableTest {
     private static final int OPERATIONS = 4_000;
 
-    /** How keys hash: as they do; nearly all alike; so that their slots are the last ones and go on with the first. */
+    /** The real hash, one with many collisions, and one whose probes wrap around the end of a bucket. */
     private enum Hashing {
         REAL,
         ALIKE,
@@ -58,7 +58,7 @@ final class KeyTableTest {
     private final List<Past> pasts = new ArrayList<>();
 
     @Property(tries = 60)
-    void isAMap(@ForAll Hashing hashing, @ForAll long seed) {
+    void behavesLikeAMap(@ForAll Hashing hashing, @ForAll long seed) {
         Random random = new Random(seed);
         int keys = 1 << (4 + random.nextInt(8));
         KeyTable table = new KeyTable(MemoryBounds.NONE, hashing::of);
@@ -91,9 +91,9 @@ final class KeyTableTest {
         pasts.clear();
     }
 
-    /** Records of some lengths leave room at the end of each slab, which no cleaning can use. */
+    /** Some record lengths leave a gap at the end of each slab, which compaction cannot reclaim. */
     @Property(tries = 60)
-    void cleaningComesToAnEnd(@ForAll @IntRange(min = 0, max = 70_000) int length, @ForAll long seed) {
+    void compactionTerminates(@ForAll @IntRange(min = 0, max = 70_000) int length, @ForAll long seed) {
         KeyTable table = new KeyTable(new MemoryBounds(1 << 20, 1 << 20, 0), KeyHash::of);
         Random random = new Random(seed);
         for (int i = 0; i < 600; i++) {
@@ -106,9 +106,9 @@ final class KeyTableTest {
         }
     }
 
-    /** Every third key is never overwritten, so each slab has records that cleaning must move. */
+    /** Every third key is never overwritten, so each slab has records that compaction must move. */
     @Test
-    void cleaningKeepsEveryValue() {
+    void compactionKeepsEveryValue() {
         KeyTable table = new KeyTable(new MemoryBounds(1 << 16, 1 << 20, 0), KeyHash::of);
         for (int i = 0; i < 1500; i++) {
             String key = i % 3 == 0 ? "kept" + i : "overwritten";
@@ -135,7 +135,7 @@ final class KeyTableTest {
     }
 
     @Test
-    void deletedKeysGiveBackRecordsAndSlots() {
+    void deletingKeysFreesRecordsAndSlots() {
         KeyTable table = new KeyTable();
         for (int i = 0; i < 50_000; i++) {
             table.set(KeyHash.of("k" + i), KeyValue.of("k" + i, "v"));

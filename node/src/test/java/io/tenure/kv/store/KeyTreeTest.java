@@ -47,7 +47,7 @@ final class KeyTreeTest {
 
     @ParameterizedTest
     @CsvSource({"1, 22", "-1, 44", "7919, 40"})
-    void keysOfSixteenBytesTakeLittleInAnyOrderAndGiveItBack(int stride, int bytesMax) {
+    void memoryPerKeyStaysLowAfterInsertsAndDeletes(int stride, int bytesMax) {
         int count = 50_000;
         for (int i = 1; i <= count; i++) {
             tree.add(key(Math.floorMod(i * stride - Math.max(0, stride), count)), 0, 16);

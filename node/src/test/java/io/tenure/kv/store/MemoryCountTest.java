@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class MemoryCountTest {
     private static final int MIB = 1 << 20;
-    /** What any table has to append to is not counted. */
+    /** The slabs that every table may keep for appending, which are not counted. */
     private static final int FREE_BYTES = 2 * 4096;
 
     private final StateMachine store = new StateMachine(new MemoryBounds(100 * MIB, 120 * MIB, 0));
@@ -22,7 +22,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void whatANewKeyAddsIsWhatWasForetold() {
+    void aNewKeyAddsThePredictedMemory() {
         long foretold = store.addedBytes(3, 1000);
         set(store, "abc", 1000);
         assertThat(store.dataBytes()).isEqualTo(foretold);
@@ -31,7 +31,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void aValueThatIsNoLongerAddsNothing() {
+    void overwritingWithAnEqualOrShorterValueAddsNoMemory() {
         set(store, "abc", 1000);
         byte[] key = "abc".getBytes(StandardCharsets.UTF_8);
         assertThat(store.holdsAsLong(key, 1000)).isTrue();
@@ -39,9 +39,9 @@ final class MemoryCountTest {
         assertThat(store.holdsAsLong(new byte[] {'b'}, 0)).isFalse();
     }
 
-    /** Members compare what they hold. */
+    /** Members compare these numbers with each other's limits. */
     @Test
-    void theSameDataCountTheSameHoweverTheyCame() {
+    void appliedAndLoadedDataCountTheSameMemory() {
         for (int round = 0; round < 3; round++) {
             for (int key = 0; key < 5000; key++) {
                 set(store, "k" + key, key % 50 + round);
@@ -57,7 +57,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void whatASnapshotStillNeedsTakesRoomUntilItIsDone() {
+    void valuesRetainedByASnapshotLowerTheLimitUntilItCloses() {
         set(store, "abc", MIB);
         long before = store.dataBytesMax();
         try (SnapshotValues snapshot = store.snapshot()) {
@@ -76,9 +76,9 @@ final class MemoryCountTest {
         assertThat(store.dataBytesMax()).as("though nothing was set since").isEqualTo(before);
     }
 
-    /** G1 gives an array of more than half a region whole ones. */
+    /** G1 rounds an array of more than half a region up to whole regions. */
     @Test
-    void wholeRegionsOfTheCollectorAreCounted() {
+    void largeValuesAreCountedInWholeGcRegions() {
         StateMachine inRegions = new StateMachine(new MemoryBounds(100 * MIB, 120 * MIB, MIB));
         set(inRegions, "abc", MIB);
         assertThat(inRegions.dataBytes() + 100L * MIB - inRegions.dataBytesMax())
@@ -88,7 +88,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void moreThanTheMemoryHoldsIsSeenAtOnce() {
+    void exceedingTheHardLimitIsDetectedDuringALoad() {
         StateMachine small = new StateMachine(new MemoryBounds(10 * MIB, 15 * MIB, 0));
         small.load(KeyValue.of("a", "x".repeat(8 * MIB)));
         assertThat(small.isOverfull()).isFalse();
@@ -112,7 +112,7 @@ final class MemoryCountTest {
     }
 
     @Test
-    void aRottenNumberOfValuesDoesNotFillTheMemory() {
+    void aCorruptKeyCountDoesNotFillTheMemory() {
         store.startLoad();
         store.expect(Long.MAX_VALUE);
         store.finishLoad(1);

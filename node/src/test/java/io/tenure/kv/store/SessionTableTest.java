@@ -23,7 +23,7 @@ class SessionTableTest {
     private final SessionTable table = new SessionTable(3, WINDOW);
 
     @Test
-    void aPairInTheLogIsFoundAtItsIndex() {
+    void aLoggedRequestIsFoundAtItsIndex() {
         append(table, 5, SESSION, 1);
 
         assertThat(table.lookup(SESSION, 4, 1)).isEqualTo(Answer.FOUND);
@@ -33,7 +33,7 @@ class SessionTableTest {
 
     /** A client chooses its numbers: the largest one must not stop the node. */
     @Test
-    void theLargestNumberIsANumberLikeAnyOther() {
+    void theLargestRequestNumberDoesNotOverflow() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, Long.MAX_VALUE - 1);
         append(table, 3, SESSION, Long.MAX_VALUE);
@@ -55,7 +55,7 @@ class SessionTableTest {
         assertThat(wide.lookup(SESSION, 0, Long.MAX_VALUE - 40)).isEqualTo(Answer.FOUND);
     }
 
-    /** A few hundred busy sessions would else take all memory, long before there are too many of them. */
+    /** A few hundred busy sessions would otherwise use all memory, long before there are too many of them. */
     @Test
     void sessionsAreEvictedIfTheyRememberTooManyNumbers() {
         SessionTable narrow = new SessionTable(100, 64, 3 * 64);
@@ -70,7 +70,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aTruncatedPairWasNeverMade() {
+    void aTruncatedRequestIsNewAgain() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, 2);
         table.onTruncate(2);
@@ -80,7 +80,7 @@ class SessionTableTest {
     }
 
     @Test
-    void whatLeftTheWindowStaysUnknownEvenIfThePairThatPushedItOutIsTruncated() {
+    void truncationDoesNotMoveTheWindowBack() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, 1 + WINDOW);
         table.onTruncate(2);
@@ -102,7 +102,7 @@ class SessionTableTest {
     }
 
     @Test
-    void lostTagsMakeWhatIsNotFoundUnknownForSessionsBornBefore() {
+    void lostRequestIdsExpireSessionsOpenedBeforeTheLoss() {
         append(table, 3, SESSION, 1);
         table.onTagsLost(5);
 
@@ -113,7 +113,7 @@ class SessionTableTest {
     }
 
     @Test
-    void anEntryWithoutItsTagMakesWhatIsNotFoundUnknownWhereverItCameFrom() {
+    void anEntryWithoutARequestIdExpiresEarlierSessions() {
         table.onAppend(1, LineEncoder.noOp(0));
         assertThat(table.lookup(SESSION, 1, 1)).isEqualTo(Answer.NEW);
 
@@ -124,7 +124,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aSessionThatWasEvictedAndIsMetAgainDoesNotForgetThatItForgot() {
+    void anEvictedSessionThatReappearsStaysExpiredForMissingRequests() {
         append(table, 5, SESSION, 1);
         for (int session = 11; session <= 13; session++) {
             append(table, session, session, 1);
@@ -137,9 +137,9 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 4, 3)).isEqualTo(Answer.SESSION_EXPIRED);
     }
 
-    /** Simulated seed 1834: marks above the log's end refused every new session until the log was that long again. */
+    /** Indexes beyond the end of the log would refuse every new session until the log is that long again. */
     @Test
-    void aTruncationTakesTheMarksBackToTheEndOfTheLog() {
+    void truncationLowersTheEvictionAndLossIndexes() {
         for (int session = 1; session <= 4; session++) {
             append(table, 10 + session, session, 1);
         }
@@ -150,9 +150,9 @@ class SessionTableTest {
         assertThat(table.lookup(9, 10, 1)).isEqualTo(Answer.NEW);
     }
 
-    /** Simulated seed 5414: evicted later, a session took the mark up to where its truncated entries had been. */
+    /** Otherwise the eviction index would rise to where the truncated entries had been. */
     @Test
-    void aSessionEvictedAfterATruncationCountsOnlyWithTheEntriesThatWereLeft() {
+    void evictionIgnoresASessionsTruncatedEntries() {
         for (int number = 1; number <= 5; number++) {
             append(table, 10 + number, 1, number);
         }
@@ -165,9 +165,9 @@ class SessionTableTest {
         assertThat(table.lookup(9, 14, 1)).isEqualTo(Answer.NEW);
     }
 
-    /** Simulated seed 305440: of a session's entries the last to go was not the first that was gone. */
+    /** The truncation starts before the session's first truncated entry. */
     @Test
-    void anEvictedSessionReachesNoFurtherThanTheLogWhoeverElseWroteBetween() {
+    void evictionIgnoresTruncatedEntriesOfInterleavedSessions() {
         append(table, 11, 1, 1);
         append(table, 12, 2, 1);
         append(table, 13, 2, 2);
@@ -180,9 +180,9 @@ class SessionTableTest {
         assertThat(table.lookup(9, 12, 1)).isEqualTo(Answer.NEW);
     }
 
-    /** A late retry took effect twice once {@code requestWindow} had been raised over a restart. */
+    /** Otherwise a late retry would take effect twice after a restart with a larger {@code requestWindow}. */
     @Test
-    void whatASmallerWindowNoLongerKnewStaysUnknownInALargerOne() {
+    void aTooOldRequestStaysTooOldWhenTheWindowGrows() {
         for (int number = 1; number <= WINDOW + 2; number++) {
             append(table, number, SESSION, number);
         }
@@ -198,7 +198,6 @@ class SessionTableTest {
         assertThat(again.lookup(SESSION, 0, WINDOW + 4)).isEqualTo(Answer.NEW);
     }
 
-    /** Numbers that were never used are as good after a restart as before it. */
     @Test
     void aNumberThatWasNeverUsedStaysNewOverARestart() {
         append(table, 1, SESSION, 3);
@@ -210,7 +209,7 @@ class SessionTableTest {
 
     /** Snapshots of older nodes leave out which numbers at the window's end were never used. */
     @Test
-    void whatAnOlderSnapshotDoesNotListIsUnknown() {
+    void requestsBelowThoseInAnOlderSnapshotAreTooOld() {
         table.reset(new SnapshotHeader(new EntryId(9, 0), 0, 0, 0));
         table.restore(new SessionRecord(SESSION, 0, 5, 9, List.of(9L, 0L, 8L)));
 
@@ -218,14 +217,13 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 0, 3)).isEqualTo(Answer.FOUND);
         assertThat(table.lookup(SESSION, 0, 4)).isEqualTo(Answer.NEW);
 
-        // What the log after the snapshot holds is found all the same.
         append(table, 10, SESSION, 2);
         assertThat(table.lookup(SESSION, 0, 2)).isEqualTo(Answer.FOUND);
     }
 
     /** Limits change over restarts and differ between the members whose snapshots are installed: nothing may be done twice. */
     @Property(tries = 2000)
-    void whatTheLogHoldsIsNeverNewWhateverTheLimitsBecome(@ForAll long seed) {
+    void aLoggedRequestIsNeverNewAfterTheLimitsChange(@ForAll long seed) {
         new ChangingLimits(new SplittableRandom(seed)).run(60);
     }
 
@@ -239,9 +237,8 @@ class SessionTableTest {
         assertThat(table.lookup(SESSION, 0, 1)).isEqualTo(Answer.NUMBER_TOO_OLD);
     }
 
-    /** Against a list of the pairs that the log holds: inside the window the table says just what the list says. */
     @Property(tries = 500)
-    void saysWhatTheLogHolds(@ForAll List<Short> script) {
+    void lookupsWithinTheWindowMatchTheLog(@ForAll List<Short> script) {
         SessionTable checked = new SessionTable(100, WINDOW);
         List<Long> log = new ArrayList<>();
         long highest = 0;
@@ -302,7 +299,7 @@ class SessionTableTest {
             }
         }
 
-        /** Also what this table would refuse: the leader may be another member. */
+        /** Also appends requests that this table would refuse, because another member may be the leader. */
         private void write() {
             if (!births.isEmpty()) {
                 Write write = new Write(1 + random.nextInt(births.size()), 1 + random.nextInt(20));
@@ -345,7 +342,7 @@ class SessionTableTest {
 
     /** They share the table's arrays, and another thread writes them down much later. */
     @Test
-    void recordsStayAsTheyWereWhenASnapshotWasOrdered() {
+    void snapshotRecordsAreUnaffectedByLaterWrites() {
         append(table, 1, SESSION, 1);
         append(table, 2, SESSION, 2);
         List<Long> indexes = table.recordsUpTo(2).get(0).indexes();
@@ -356,7 +353,7 @@ class SessionTableTest {
     }
 
     @Test
-    void aNoOpWithoutATagHasLostItUnlessItOpensItsTerm() {
+    void aNoOpWithoutARequestIdCountsAsALossUnlessItOpensItsTerm() {
         SessionTable table = new SessionTable(4, 16);
         table.onAppend(1, LineEncoder.noOp(0));
         table.onAppend(2, LineEncoder.formatUpgrade(Format.SECOND, 0));
@@ -368,9 +365,9 @@ class SessionTableTest {
         assertThat(table.lookup(7, 1, 1)).isEqualTo(SessionTable.Answer.SESSION_EXPIRED);
     }
 
-    /** A snapshot of the first format has no place for it. */
+    /** A snapshot of format 1 cannot store them. */
     @Test
-    void beforeTheSwitchNoSessionGetsAReceipt() {
+    void noReceiptsAreKeptBeforeTheFormatUpgrade() {
         SessionTable table = new SessionTable(4, 16);
         table.onAppend(1, LineEncoder.set("k", "5", -7, 1, 0));
         assertThat(table.recordsUpTo(1).get(0).receipts()).isEmpty();

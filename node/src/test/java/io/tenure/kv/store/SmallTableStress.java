@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * A few keys are overwritten while others come and go, so that the bucket is replaced and each slab's number given again within
- * microseconds: any reader that is held up in a read meets both. In a large table that is too rare to count on.
+ * A few keys are overwritten while others come and go, so that the bucket is replaced and each slab's number reused within microseconds:
+ * any reader that is delayed in a read meets both. In a large table that is too rare to count on.
  */
 final class SmallTableStress {
     private static final int KEYS = 4;

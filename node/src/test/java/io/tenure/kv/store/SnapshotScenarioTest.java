@@ -13,14 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a snapshot says that is written while the state machine goes on. */
+/** Snapshots that are written while the state machine keeps applying entries. */
 final class SnapshotScenarioTest {
-    /**
-     * The label of a snapshot and its content are of the same index, whatever is written between any two values that are read
-     * for it: before the place where the pass is, at it, behind it; new keys; the same key again.
-     */
+    /** Between any two reads, the test adds keys and overwrites keys before, at and after the snapshot's position. */
     @Test
-    void aSnapshotIsTheStateAtItsIndexAndNoSmear() {
+    void aSnapshotIsUnaffectedByConcurrentWrites() {
         for (int from = 0; from <= 10; from++) {
             StateMachine store = new StateMachine();
             for (int i = 1; i < 10; i += 2) {
@@ -55,12 +52,9 @@ final class SnapshotScenarioTest {
         }
     }
 
-    /**
-     * The node at which a client asks again has the write from a snapshot, or from the log behind it. It knows each as the one that
-     * made the snapshot does, and takes nothing new for a repeat.
-     */
+    /** The node that gets a retry may have the write from a snapshot or from the log after it. */
     @Test
-    void aRepeatIsKnownWhereTheLogCameAsASnapshot() {
+    void retriesAreDeduplicatedAfterASnapshotIsInstalled() {
         SessionTable leader = new SessionTable(10, 16);
         for (int index = 1; index <= 9; index++) {
             leader.onAppend(index, write(index));

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every key once and in order, however many there are and wherever they lie. */
 final class SortedImageTest {
     private final KeyTable table = new KeyTable();
     private final TreeSet<String> expected = new TreeSet<>();
@@ -34,7 +33,7 @@ final class SortedImageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2_047, 2_048, 4_096, 4_097, 100_000})
-    void isInOrder(int keys) {
+    void keysAreSorted(int keys) {
         for (int i = 0; i < keys; i++) {
             set("key-" + i);
         }
@@ -44,9 +43,9 @@ final class SortedImageTest {
         assertThat(read(image)).isEqualTo(List.copyOf(expected));
     }
 
-    /** Half of the keys are neighbours; the characters are of all lengths, where the order of bytes is another one. */
+    /** Half of the keys share a prefix. The others have characters whose UTF-8 order differs from their UTF-16 order. */
     @Test
-    void isInOrderWhereKeysLieUnevenly() {
+    void unevenlyDistributedKeysAreSorted() {
         for (int i = 0; i < 20_000; i++) {
             set("same-start-" + i);
             set(new String(Character.toChars(Character.MIN_SUPPLEMENTARY_CODE_POINT + i)) + i % 7);
@@ -55,9 +54,8 @@ final class SortedImageTest {
         assertThat(read(new SortedImage(table.image(), 0))).isEqualTo(List.copyOf(expected));
     }
 
-    /** Whoever asks for the steps gets them one at a time, and what was set before the first of them only. */
     @Test
-    void isPreparedInSteps() {
+    void sortingRunsInStepsAndIgnoresLaterWrites() {
         for (int i = 0; i < 100_000; i++) {
             set("key-" + i);
         }

@@ -156,7 +156,7 @@ final class StoreStress {
         return round;
     }
 
-    /** In odd rounds every other key comes first: what lay side by side is half dead then. */
+    /** Odd rounds write every other key first, which leaves the slabs half dead. */
     private static int keyAt(int round, int place) {
         int half = round * STEP / 2;
         return round % 2 == 0 ? place : place < half ? 2 * place : 2 * (place - half) + 1;

@@ -50,7 +50,7 @@ public final class TransactionStress {
         return null;
     }
 
-    /** -1 if the read is left to the applier. */
+    /** Returns -1 if the read would have to go through the applier. */
     private long read(char name, boolean isLeased) {
         byte[] key = {(byte) name};
         if (isLeased) {

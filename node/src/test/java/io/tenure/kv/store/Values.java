@@ -2,7 +2,6 @@ package io.tenure.kv.store;
 
 import io.tenure.storage.entry.KeyValue;
 
-/** Sets what stands in an array of its own. */
 final class Values {
     private Values() {}
 

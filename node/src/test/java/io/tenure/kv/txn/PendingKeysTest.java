@@ -14,7 +14,7 @@ final class PendingKeysTest {
     private final PendingKeys pending = new PendingKeys();
 
     @Test
-    void theNewestLineOfAKeyTellsValueRevisionAndDeadline() {
+    void theNewestEntryOfAKeyGivesItsValueRevisionAndExpiryTime() {
         line(1, "a b", "SET a\\sb 1 0");
         line(2, "a b", "SET a\\sb 2 UNTIL 70 0");
         line(3, "c", "DEL c 0");
@@ -28,7 +28,7 @@ final class PendingKeysTest {
     }
 
     @Test
-    void anotherKeyOfTheSameHashIsNotTakenForIt() {
+    void keysWithTheSameHashAreKeptApart() {
         line(1, "a", "SET other 1 0");
         assertThat(newest("a")).isNull();
 
@@ -38,7 +38,7 @@ final class PendingKeysTest {
     }
 
     @Test
-    void aKeyStaysUntilItsNewestLineIsApplied() {
+    void aKeyStaysUntilItsNewestEntryIsApplied() {
         line(1, "a", "SET a 1 0");
         line(2, "a", "SET a 2 0");
 

@@ -31,14 +31,14 @@ final class PendingStateTest {
             new Applier(store, () -> 0, unused(), unused(), unused(), (firstIndex, entries, leader) -> {});
     private long nowNanos;
 
-    /** Each look at the clock takes a millisecond. */
+    /** Each clock reading advances time by a millisecond. */
     private final TurnBudget budget = new TurnBudget(() -> nowNanos += 1_000_000);
 
     private final PendingState pendingState = new PendingState(log, store, budget);
 
-    /** As a new leader may find its log, whose applier lags. */
+    /** A new leader whose applier lags may find such a log. */
     @Test
-    void aKeyFromBeforeTheSwitchIsStillThereWhenItGetsADeadlineAfterIt() {
+    void aKeyFromBeforeTheFormatUpgradeSurvivesAPendingExpire() {
         append("SET k old 0", "FORMAT 2 0", "EXPIRE k 900 0");
         boolean hasCaughtUpEarly = pendingState.catchUp();
 
@@ -53,9 +53,9 @@ final class PendingStateTest {
         assertThat(hasCaughtUpEarly).isFalse();
     }
 
-    /** It may be overdue, which only the general way looks at. */
+    /** The key may have expired, which only the full evaluation checks. */
     @Test
-    void aKeyWithADeadlineIsNotForTheShortWay() {
+    void aKeyWithATtlDoesNotUseTheCompareAndSetFastPath() {
         append("FORMAT 2 0", "SET k 1 0");
         applier.apply(1, List.of(log.entry(1)));
         assertThat(pendingState.catchUp()).isTrue();
@@ -104,7 +104,7 @@ final class PendingStateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SET k %s 0", "TXN DEL other SET k %s 0"})
-    void aLongLineIsParsedOverSeveralTurns(String line) {
+    void aLongEntryIsParsedOverSeveralTurns(String line) {
         append("FORMAT 2 0");
         applier.apply(1, List.of(log.entry(1)));
         append(line.formatted("\\xff".repeat(1 << 18)), "EXPIRE k 900 0");

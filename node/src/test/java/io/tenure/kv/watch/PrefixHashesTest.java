@@ -12,7 +12,7 @@ final class PrefixHashesTest {
     private final PrefixHashes hashes = new PrefixHashes(at -> keys.get(at).getBytes(UTF_8));
 
     @Test
-    void keysOfOtherPrefixesArePassedOverAsTheListGrowsAndMoves() {
+    void keysWithOtherPrefixesAreSkippedAsTheListChanges() {
         assertThat(next("a/", 0)).isEqualTo(2);
         assertThat(next("a/", 3)).isEqualTo(4);
 
@@ -25,7 +25,7 @@ final class PrefixHashesTest {
     }
 
     @Test
-    void withNoPrefixOrOneOfTooManyLengthsEveryKeyMayHaveIt() {
+    void anEmptyOrUncachedPrefixSkipsNoKey() {
         assertThat(next("", 1)).isEqualTo(1);
         for (int length = 1; length <= 8; length++) {
             assertThat(next("z".repeat(length), 0)).isEqualTo(4);

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the simulator's small logs don't reach: bounds of memory, and nodes that must send their watchers away. */
+/** Cases that the simulator's small logs do not reach: memory limits, and nodes that must refuse watchers. */
 final class WatchesTest implements Watcher {
     private final HistoryFeed feed = new HistoryFeed(2 << 20, () -> {}, () -> {});
     private final List<String> told = new ArrayList<>();
@@ -72,7 +72,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLongLineIsParsedOverSeveralTurns() {
+    void aLongEntryIsParsedOverSeveralTurns() {
         poll(0);
         feed.onApplied(1, entries("SET a " + "\\xff".repeat(400_000)));
         assertThat(watches.turn()).isTrue();
@@ -82,7 +82,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLongLineFromTheFilesIsParsedOverSeveralTurns() {
+    void aLongEntryFromTheFilesIsParsedOverSeveralTurns() {
         poll(0);
         feed.onApplied(2, List.of());
         pass(0);
@@ -95,7 +95,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void progressIsToldOnlyByANodeThatKeepsUp() {
+    void onlyAnUpToDateNodeReportsProgress() {
         poll(0);
         poll(9);
         feed.onApplied(1, entries("SET b 1", "EXPIRE a 5"));
@@ -107,7 +107,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aNodeThatIsCutOffTellsWhatItHasAndThenLetsNobodyWait() {
+    void aPartitionedNodeReturnsKnownChangesButRefusesToWait() {
         poll(0);
         feed.onApplied(1, entries("SET a 1"));
         pass(0);
@@ -137,7 +137,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aFullAnswerEndsBeforeATransaction() {
+    void aFullResponseDoesNotSplitATransaction() {
         poll(0);
         String large = "x".repeat(200_000);
         feed.onApplied(1, entries("SET a " + large, "TXN DEL a SET a1 " + large + " DEL a2"));
@@ -177,7 +177,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void whatMemoryHasLetGoIsReadOnceForAllWhoLackIt() {
+    void evictedChangesAreReadFromDiskOnceForAllPolls() {
         poll(0);
         poll(0);
         feed.onApplied(1, entries("SET a 1", "SET b " + "x".repeat(5 << 20)));
@@ -195,7 +195,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void aLargeValueGoesToManyWatchersOverManyTurnsAndToNoneThatDoesNotRead() {
+    void aLargeValueIsSentOverManyTurnsAndHeldBackFromSlowWatchers() {
         IntStream.range(0, 100).forEach(i -> poll(0));
         feed.onApplied(1, entries("SET a " + "x".repeat(500_000)));
         watches.turn();
@@ -221,7 +221,7 @@ final class WatchesTest implements Watcher {
     }
 
     @Test
-    void pollsAreBoundedAndWithoutAnyNothingIsKept() {
+    void pollsAreLimitedAndNoChangesAreKeptWithoutPolls() {
         assertThat(IntStream.range(0, 20_000).filter(i -> poll(0)).count()).isBetween(16_000L, 17_000L);
         pass(3);
         feed.onApplied(1, entries("SET a 1"));
